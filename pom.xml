@@ -74,6 +74,7 @@
     <!-- the version that grpc-netty asks for -->
     <netty.version>4.2.17.Final</netty.version>
     <grpc.codegen.version>1.83.0</grpc.codegen.version>
+    <tcnative.version>2.0.82.Final</tcnative.version>
     <conscrypt.version>2.9.0</conscrypt.version>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -329,6 +330,11 @@
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
         <version>3.2</version>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-classes</artifactId>
+        <version>${tcnative.version}</version>
       </dependency>
       <dependency>
         <groupId>org.conscrypt</groupId>

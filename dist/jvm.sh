@@ -222,8 +222,8 @@ jvm_options="-Xlog:disable -Xlog:all=off -Xlog:jfr+event=error,jfr+system+event=
 buffers="-Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=7 -Dio.grpc.netty.useCustomAllocator=false
   -Dio.netty.allocator.smallCacheSize=4 -Dio.netty.allocator.normalCacheSize=2 -Djdk.nio.maxCachedBufferSize=262144"
 
-# With less inlining, the optimizing compiler needs less than half the time after a start. It frees its memory in
-# pieces that the C library keeps unless it is told to trim.
+# With less inlining, the optimizing compiler needs less than half the time. The compilers free their memory in pieces
+# that the C library keeps unless it is told to trim.
 compiler="-XX:FreqInlineSize=100 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=8 -XX:TrimNativeHeapInterval=10000"
 
 # What the start-up cache of the server is tied to: a JVM with others ignores it. Without a relocation, half of the
@@ -243,6 +243,14 @@ etcdctl_options="$tool_options -XX:TieredStopAtLevel=1 -XX:-AOTRecordTraining -X
 # The library for TLS is in lib. Another Java may have a security policy, which only its own TLS obeys.
 ! has_own_runtime || etcdctl_options="$etcdctl_options -Dkvorum.tls.native=true"
 native_libraries=-Djava.library.path=$home/lib
+# The same for a server, which uses the libraries for all its cryptography. They would ignore these properties.
+native_options=
+for library in "$home"/lib/libnetty_tcnative*; do
+  case ${KVORUM_JAVA_OPTS:-} in
+    *-Djdk.tls.* | *-Djavax.net.* | *-Djava.security.* | *-Dkvorum.tls.native=false*) ;;
+    *) ! has_own_runtime || [ ! -e "$library" ] || native_options=-Dkvorum.tls.native=true ;;
+  esac
+done
 # SIGHUP, SIGINT, SIGQUIT and SIGTERM kill the process, which a calling shell can tell from an exit status.
 default_signals="-Xrs -XX:+DisableAttachMechanism"
 etcdutl_options="$tool_options $default_signals"
@@ -326,6 +334,9 @@ find_memory() {
   done 2>/dev/null </proc/self/cgroup
 }
 
+# With less memory, a member is small.
+small_kib=393216
+
 # Divides memory_kib: half of it (less on small machines) for the heap, an eighth for network buffers. The rest is for
 # code, classes, the compiler's own needs and the pages of the db. docs/adr/0008 has the figures.
 set_heap() {
@@ -341,7 +352,7 @@ set_heap() {
     return
   fi
   heap_kib=$((memory_kib / 2))
-  [ "$memory_kib" -ge 393216 ] || heap_kib=$((memory_kib * 2 / 5))
+  [ "$memory_kib" -ge "$small_kib" ] || heap_kib=$((memory_kib * 2 / 5))
   # From 32 GB on references are twice as long: such a heap holds no more than this one until it has some 45 GB, takes
   # no start-up cache, and is collected for longer. What a member keeps in its heap, a billion keys, fits.
   [ "$heap_kib" -le 32505856 ] || heap_kib=32505856
@@ -375,6 +386,17 @@ lower_to_quota() {
   done
 }
 
+# Sets count to the number of processors in the list $1, such as "0-3,8".
+count_processors() {
+  count=0 ranges=$1
+  while [ -n "$ranges" ]; do
+    range=${ranges%%,*}
+    count=$((count + ${range#*-} - ${range%-*} + 1))
+    ranges=${ranges#"$range"}
+    ranges=${ranges#,}
+  done
+}
+
 # Sets processors to the number that the JVM will see: what it is told, else what the affinity mask and cgroups allow.
 # It is 0 without /proc.
 set_processors() {
@@ -390,13 +412,11 @@ set_processors() {
   while read -r name ranges; do
     [ "$name" != Cpus_allowed_list: ] || break
   done </proc/self/status
-  # such as "0-3,8"
-  while [ -n "${ranges:-}" ]; do
-    range=${ranges%%,*}
-    processors=$((processors + ${range#*-} - ${range%-*} + 1))
-    ranges=${ranges#"$range"}
-    ranges=${ranges#,}
-  done
+  count_processors "${ranges:-}"
+  processors=$count
+  # the mask of a virtual machine may also have processors that are not plugged in
+  read -r ranges </sys/devices/system/cpu/online && count_processors "$ranges"
+  [ "$count" -ge "$processors" ] || processors=$count
   while IFS=: read -r _ controllers path; do
     case ,$controllers, in
       ,,) lower_to_quota /sys/fs/cgroup "${path%/}" ;;
@@ -410,16 +430,36 @@ set_processors() {
 limit_threads() {
   usable=$((heap_kib / 65536))
   [ "$usable" -ge 2 ] || usable=2
-  set_processors 2>/dev/null
-  [ "${processors:-0}" -le "$usable" ] ||
+  [ "$processors" -le "$usable" ] ||
     heap_options="$heap_options -XX:ParallelGCThreads=$usable -XX:CICompilerCount=$((2 + usable / 4))"
 }
+
+# Sets compiler_options by KVORUM_COMPILER, or by processors and memory_kib. docs/adr/0014 has the reasons.
+set_compiler() {
+  choice=c2
+  if [ -n "$native_options" ] && { [ "$processors" -eq 1 ] || [ "${memory_kib:-$small_kib}" -lt "$small_kib" ]; }; then
+    choice=c1
+  fi
+  # what was hot in the training is compiled as soon as its class is used
+  compiler_options="-XX:+UnlockExperimentalVMOptions -XX:+AOTCompileEagerly"
+  case ${KVORUM_COMPILER:-$choice} in
+    c1) compiler_options="$compiler_options -XX:TieredStopAtLevel=1" ;;
+    c2) [ -z "$cache" ] || [ -z "$native_options" ] || compiler_options="$compiler_options $late_c2" ;;
+    *) fail "KVORUM_COMPILER takes c1 or c2, not $KVORUM_COMPILER" ;;
+  esac
+}
+
+# C2 gets a method of the trained request path after 130,000 calls, and any other after 30,000.
+late_c2="-XX:Tier2ProfileDelayFactor=100
+  -XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500 -XX:Tier3CompileThreshold=6000
+  -XX:Tier4InvocationThreshold=30000 -XX:Tier4MinInvocationThreshold=3600 -XX:Tier4CompileThreshold=90000
+  -XX:Tier4BackEdgeThreshold=240000"
 
 # Chooses the collector and its options for heap_kib. docs/adr/0008 has the reasons.
 set_collector() {
   young_kib=$((heap_kib / 4))
   [ "$young_kib" -le 49152 ] || young_kib=49152
-  if [ "$memory_kib" -lt 393216 ]; then
+  if [ "$memory_kib" -lt "$small_kib" ]; then
     # Too few regions for G1, and little enough data for a full collection.
     collector="-XX:+UseSerialGC -Xmn${young_kib}k -XX:SurvivorRatio=4 -Xms$((young_kib * 5 / 4))k
       -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30"
@@ -432,4 +472,6 @@ set_collector() {
     -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 -XX:G1PeriodicGCInterval=300000
     -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:GCTimeRatio=3
     -XX:+ExplicitGCInvokesConcurrent -Dkvorum.heap.trim=true"
+  # Copying the same survivors again would use up the CPU quota of a period.
+  [ "${processors:-0}" -ne 1 ] || collector="$collector -XX:MaxTenuringThreshold=0"
 }

@@ -50,3 +50,12 @@ compress() {
   # shellcheck disable=SC2086
   tar ${2:-} -C "${1%/*}" -cf - "${1##*/}" | gzip -n
 }
+
+# Copies the native libraries for TLS into the installation $1, from the directory $2 into which Maven has unpacked
+# them. $3 is the processor, as `uname -m` names it.
+add_native_libraries() {
+  case $3 in
+    x86_64) cp "$2"/META-INF/native/*x86_64.so "$1/lib" ;;
+    aarch64) cp "$2"/META-INF/native/*aarch_64.so "$1/lib" ;;
+  esac
+}

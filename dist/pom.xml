@@ -144,6 +144,38 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <!-- layout.sh puts those of one processor into lib -->
+            <id>native-libraries</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.netty</groupId>
+                  <artifactId>netty-tcnative-boringssl-static</artifactId>
+                  <version>${tcnative.version}</version>
+                  <classifier>linux-x86_64</classifier>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.netty</groupId>
+                  <artifactId>netty-tcnative-boringssl-static</artifactId>
+                  <version>${tcnative.version}</version>
+                  <classifier>linux-aarch_64</classifier>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.conscrypt</groupId>
+                  <artifactId>conscrypt-openjdk-uber</artifactId>
+                  <version>${conscrypt.version}</version>
+                </artifactItem>
+              </artifactItems>
+              <includes>META-INF/native/*.so</includes>
+              <outputDirectory>${project.build.directory}/native</outputDirectory>
+              <markersDirectory>${project.build.directory}/native</markersDirectory>
+            </configuration>
+          </execution>
+          <execution>
             <!--
               Mozilla's root certificates, as certifi publishes them. Neither has a Maven artifact, so the file comes
               from the pip in this jar. Nothing else of the jar is used, and layout.sh has the checksum of the file.
@@ -192,7 +224,6 @@
                 <!-- unless that is the JDK that the toolchain would be -->
                 <MAVEN_JAVA_HOME>${java.home}</MAVEN_JAVA_HOME>
                 <KVORUM_ARCHIVE>${kvorum.archive}</KVORUM_ARCHIVE>
-                <CONSCRYPT_JAR>${settings.localRepository}/org/conscrypt/conscrypt-openjdk-uber/${conscrypt.version}/conscrypt-openjdk-uber-${conscrypt.version}.jar</CONSCRYPT_JAR>
               </environmentVariables>
             </configuration>
           </execution>

@@ -88,6 +88,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-classes</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
@@ -153,6 +158,65 @@
           </exclusions>
         </dependency>
       </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- for the tests of native TLS -->
+                <id>native-libraries</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>unpack</goal>
+                </goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>io.netty</groupId>
+                      <artifactId>netty-tcnative-boringssl-static</artifactId>
+                      <version>${tcnative.version}</version>
+                      <classifier>linux-x86_64</classifier>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>io.netty</groupId>
+                      <artifactId>netty-tcnative-boringssl-static</artifactId>
+                      <version>${tcnative.version}</version>
+                      <classifier>linux-aarch_64</classifier>
+                    </artifactItem>
+                  </artifactItems>
+                  <includes>META-INF/native/*.so</includes>
+                  <outputDirectory>${project.build.directory}/native</outputDirectory>
+                  <markersDirectory>${project.build.directory}/native</markersDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- the tests of TLS a second time, with the library of bin/etcd -->
+                <id>native-tls</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <argLine>
+                    ${test.jvm.args} -Dkvorum.tls.native=true -Djava.library.path=target/native/META-INF/native
+                  </argLine>
+                  <includes>
+                    <include>Tls*Test</include>
+                    <include>*Handshake*Test</include>
+                    <include>AdmissionTest</include>
+                  </includes>
+                  <reportNameSuffix>native</reportNameSuffix>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -36,9 +36,7 @@ func foundWithFailpoints(t *testing.T, index int) ([]*harness.Member, func(name,
 	}
 	var members []*harness.Member
 	for i := range 3 {
-		m := newMember(t, fmt.Sprintf("m%d", i), harness.Subject())
-		m.Flags = append(m.Flags, "--warm-up-timeout=0s")
-		members = append(members, m)
+		members = append(members, newMember(t, fmt.Sprintf("m%d", i), harness.Subject()))
 	}
 	address := fmt.Sprintf("127.0.0.1:%d", harness.ReservePort(t))
 	members[index].Env = append(os.Environ(), "GOFAIL_HTTP="+address, "KVORUM_JAVA_OPTS=-Dkvorum.failpoints=true")

@@ -116,10 +116,6 @@ func (m *Member) CommandLine() []string {
 		"--initial-cluster=m0=http://127.0.0.1:2380",
 		"--initial-cluster-token=interop",
 	}
-	// The warm-up takes seconds of processor time at each start. A test of it sets the flag again.
-	if !IsLongTier() && m.Binary == Subject() && !SubjectIsReal() {
-		common = append(common, "--warm-up-timeout=0s")
-	}
 	return append(common, m.Flags...)
 }
 

@@ -30,7 +30,7 @@ func TestKubernetesDeletesANamespaceUnderAFullQuota(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "quotas.yaml")
 			setQuotas(t, file, "")
 			m := harness.NewMember(t, "ours", harness.Subject())
-			m.Flags = []string{"--quota-file=" + file, "--warm-up-timeout=0s"}
+			m.Flags = []string{"--quota-file=" + file}
 			m.Start(t)
 			api := Start(t, Options{
 				Etcd:  []string{"http://" + m.Endpoint()},

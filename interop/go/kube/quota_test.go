@@ -24,7 +24,7 @@ const (
 func TestAFullStoreWritesAgainByItself(t *testing.T) {
 	needsKvorum(t)
 	ours := harness.Subject()
-	members := harness.StartCluster(t, []string{ours, ours, ours}, smallQuota, "--compact-at-quota", "--warm-up-timeout=0s")
+	members := harness.StartCluster(t, []string{ours, ours, ours}, smallQuota, "--compact-at-quota")
 	// The API server's own compaction runs often, and still cannot end the alarm.
 	options := Options{Flags: []string{"--etcd-compaction-interval=15s"}}
 	for _, m := range members {
@@ -73,7 +73,7 @@ func TestDoctorsCommandEndsTheAlarmOfAFullStore(t *testing.T) {
 	m := harness.NewMember(t, "ours", harness.Subject())
 	url := "https://" + m.Endpoint()
 	m.Flags = []string{
-		smallQuota, "--warm-up-timeout=0s", "--listen-client-urls=" + url, "--advertise-client-urls=" + url,
+		smallQuota, "--listen-client-urls=" + url, "--advertise-client-urls=" + url,
 		"--cert-file=" + files.Cert, "--key-file=" + files.Key, "--trusted-ca-file=" + files.CA, "--client-cert-auth",
 	}
 	m.Start(t)

@@ -43,15 +43,16 @@ func TestTheLauncherCountsTheProcessorsOfTheAffinityMaskAndTheCgroup(t *testing.
 	if groups, err := os.ReadFile("/proc/self/cgroup"); err != nil || !strings.Contains(string(groups), "0::") {
 		t.Skip("needs cgroup v2")
 	}
-	for _, c := range []struct{ mask, quota, want string }{
-		{"0-95", "max", "4"}, {"0-2,8,10", "max", "4"}, {"0-2,8", "max", ""},
-		{"0-95", "400001", "4"}, {"0-95", "400000", ""},
+	for _, c := range []struct{ mask, online, quota, want string }{
+		{"0-95", "0-95", "max", "4"}, {"0-2,8,10", "0-95", "max", "4"}, {"0-2,8", "0-95", "max", ""},
+		{"0-95", "0-95", "400001", "4"}, {"0-95", "0-95", "400000", ""}, {"0-95", "0-1", "max", ""},
 	} {
 		// The launcher replaces this shell, and so reads the status file that is mounted for the shell.
 		got := limitedCollectorThreads(t, "512m", "", "unshare", "--mount", "sh", "-euc",
 			`mount -t tmpfs none /sys/fs/cgroup; cd /sys/fs/cgroup
 echo "$2 100000" >cpu.max; printf 'Cpus_allowed_list:\t%s\n' "$1" >status
-mount --bind status /proc/$$/status; exec "$0"`, harness.Subject(), c.mask, c.quota)
+echo "$3" >online; mount --bind online /sys/devices/system/cpu/online
+mount --bind status /proc/$$/status; exec "$0"`, harness.Subject(), c.mask, c.quota, c.online)
 		if got != c.want {
 			t.Errorf("%v: %q", c, got)
 		}

@@ -74,7 +74,7 @@ func (i *installation) clusterFlags(m *member, dataDir string) []string {
 }
 
 func (i *installation) serverFlags(m *member, dataDir string) []string {
-	return append(i.clusterFlags(m, dataDir), "--listen-peer-urls="+m.peerURL(), "--warm-up-timeout=0s",
+	return append(i.clusterFlags(m, dataDir), "--listen-peer-urls="+m.peerURL(),
 		"--listen-client-urls="+m.clientURL(), "--advertise-client-urls="+m.clientURL())
 }
 

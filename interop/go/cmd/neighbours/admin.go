@@ -20,8 +20,7 @@ const (
 	retryPause   = 10 * time.Millisecond
 	putsPerTxn   = 100
 	loaders      = 64
-	// warmUpRequests are for each member. A Kvorum member that has had fewer than 30,000 requests warms itself up
-	// whenever it is idle, which would be during the other server's turn.
+	// warmUpRequests are for each member. They make a JVM compile the request path.
 	warmUpRequests = 32_000
 )
 

@@ -100,7 +100,7 @@ class BuildMachineTest {
   void noFileNamesAPathOrTheEnvironmentOfTheBuild() throws IOException {
     List<String> traces = new ArrayList<>();
     // Maven gives dist/pack these variables.
-    traces.addAll(List.of("MAVEN_JAVA_HOME", "CONSCRYPT_JAR", ".m2/repository/org/conscrypt"));
+    traces.addAll(List.of("MAVEN_JAVA_HOME", ".m2/repository/org/conscrypt"));
     traces.addAll(List.of(ROOT + "/build/", ROOT + "/dist/", ROOT + "/core/", ROOT + "/server/", JDK + "/bin"));
     // A short or common name would also match other text.
     String host = Commands.run("uname", "-n").strip();

@@ -1,10 +1,10 @@
 package dev.kvorum.env;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /// What needs Linux's own system calls. The module `env-linux` implements it, and is optional at run time.
 /// Programs reach that module only through [#find], and do without it what the JDK alone allows (ADR 15).
@@ -18,26 +18,19 @@ public interface Linux {
     void close();
   }
 
+  /// A C function that takes a pointer, an array of 16-bit numbers and the array's length.
+  @FunctionalInterface
+  interface ArrayFunction {
+    int call(long pointer, short[] array);
+  }
+
   /// The machine's file system, with the locks of Go programs, `fallocate` and `mmap`.
   Disk disk();
-
-  /// A [MemoryDisk] whose mappings have the same class as those of [#disk]. A warm-up on it leaves the JIT compiler
-  /// with the type profile of a real member.
-  ///
-  /// @param mapBytesMax how far a mapping reaches into its file; each mapping takes this much native memory
-  Disk warmUpDisk(long mapBytesMax);
 
   /// Keeps every page of this process in memory after its first use.
   ///
   /// @throws IOException when the system's limit (`ulimit -l`) does not allow it
   void lockMemory() throws IOException;
-
-  /// Gives threads of this process, and the threads that they start later, a short time slice. When such a thread wakes
-  /// up, it interrupts a thread with the default slice. Its share of the processors stays the same. Does nothing before
-  /// Linux 6.12, or where the call may be forbidden.
-  ///
-  /// @param threadNames gets the first 15 bytes of each name
-  void shortenTimeSlices(Predicate<String> threadNames);
 
   /// Gives a signal its default action. The JVM refuses to change a signal that the parent process has ignored.
   void restoreSignal(int number);
@@ -59,6 +52,11 @@ public interface Linux {
   ///
   /// @param path of the receiver; begins with `@` in the abstract namespace
   Datagrams sendTo(String path) throws IOException;
+
+  /// Finds a function in the symbol table of a JNI library, which need not export it. The library stays loaded.
+  ///
+  /// @throws IOException if the file cannot be loaded, or has no such symbol
+  ArrayFunction findFunction(Path library, String name) throws IOException;
 
   /// The implementation, if this is Linux on amd64 or arm64, Java is 25 or newer, and `env-linux` is on the class path.
   /// Its first use makes the JVM print a warning, unless native access is enabled.

@@ -3,12 +3,8 @@ package dev.kvorum.env;
 import static dev.kvorum.env.BlockMapping.BLOCK_BYTES;
 
 import java.io.EOFException;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The bytes of a file of [MemoryDisk], in blocks. A block that holds only zeros is not stored.
@@ -17,14 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class MemoryContent extends FileContent {
   private static final byte[] ZEROS = new byte[BLOCK_BYTES];
 
-  private final @Nullable LongFunction<MemoryDisk.Mirror> newMirror;
-  private final List<MemoryDisk.Mirror> mirrors = new ArrayList<>();
   private volatile byte[] @Nullable [] blocks = new byte[0][];
   private volatile long size;
-
-  MemoryContent(@Nullable LongFunction<MemoryDisk.Mirror> newMirror) {
-    this.newMirror = newMirror;
-  }
 
   @Override
   synchronized int read(ByteBuffer target, long position) {
@@ -53,7 +43,6 @@ final class MemoryContent extends FileContent {
       } else {
         block = block == ZEROS ? add(index) : block;
         source.get(block, offset, count);
-        mirror(at, block, offset, count);
       }
       at += count;
       size = Math.max(size, at);
@@ -90,7 +79,6 @@ final class MemoryContent extends FileContent {
       int kept = (int) Math.max(0, newSize - index * BLOCK_BYTES);
       if (block != ZEROS) {
         Arrays.fill(block, kept, BLOCK_BYTES, (byte) 0);
-        mirror(index * BLOCK_BYTES, block, 0, BLOCK_BYTES);
         blocks[(int) index] = kept == 0 ? null : block;
       }
     }
@@ -117,32 +105,5 @@ final class MemoryContent extends FileContent {
   @Override
   boolean isInMemory(long index) {
     return true;
-  }
-
-  @Override
-  synchronized DiskFile.Mapping map(long length, Runnable onClose) throws IOException {
-    if (newMirror == null) {
-      return super.map(length, onClose);
-    }
-    MemoryDisk.Mirror mirror = newMirror.apply(length);
-    for (long index = 0; index < blocks.length; index++) {
-      mirror.write(index * BLOCK_BYTES, stored(index), 0, BLOCK_BYTES);
-    }
-    mirrors.add(mirror);
-    return mirror.mapping(
-        () -> {
-          remove(mirror);
-          onClose.run();
-        });
-  }
-
-  private synchronized void remove(MemoryDisk.Mirror mirror) {
-    mirrors.remove(mirror);
-  }
-
-  private void mirror(long position, byte[] block, int offset, int length) {
-    for (MemoryDisk.Mirror mirror : mirrors) {
-      mirror.write(position, block, offset, length);
-    }
   }
 }

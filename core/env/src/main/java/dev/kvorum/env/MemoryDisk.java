@@ -13,41 +13,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.LongFunction;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// A file system in the heap. Thread-safe.
 ///
 /// Files are sparse: only blocks that hold data take memory. Nothing limits their size. Paths of any platform work,
 /// and every root exists from the start.
 public final class MemoryDisk implements Disk {
-  private final @Nullable LongFunction<Mirror> newMirror;
-
   /// By absolute, normalized path.
   private final Map<Path, MemoryContent> files = new HashMap<>();
 
   private final Set<Path> directories = new HashSet<>();
-
-  /// A copy of the start of a file, which the disk keeps up to date: see [Linux#warmUpDisk].
-  public interface Mirror {
-    /// Ignores bytes that lie beyond the mirror's end.
-    void write(long position, byte[] source, int at, int length);
-
-    /// A view of the mirror. Closing it runs `onClose` and then frees the mirror.
-    DiskFile.Mapping mapping(Runnable onClose);
-  }
-
-  public MemoryDisk() {
-    this.newMirror = null;
-  }
-
-  /// A disk whose mappings read mirrors.
-  ///
-  /// @param newMirror makes a mirror of zeros for a mapping of the given length
-  public MemoryDisk(LongFunction<Mirror> newMirror) {
-    this.newMirror = newMirror;
-  }
 
   private static Path key(Path path) {
     return path.toAbsolutePath().normalize();
@@ -67,7 +43,7 @@ public final class MemoryDisk implements Disk {
         throw new NoSuchFileException(file.toString());
       }
       requireParent(file);
-      content = new MemoryContent(newMirror);
+      content = new MemoryContent();
       files.put(key(file), content);
     }
     return new FileHandle(file, content, mode != OpenMode.READ);

@@ -80,14 +80,12 @@ public final class Member {
   private final AuthService auth;
   private final DowngradeService downgrades;
   private final Peers peers;
-  private final boolean fresh;
   private final AtomicBoolean stopped = new AtomicBoolean();
 
   private Member(MemberContext context, MemberConfig config, Startup.Result started, Extension.Factory extensions) {
     Bootstrap boot = started.boot();
     World world = context.world();
     this.config = config;
-    this.fresh = boot.fresh();
     this.memory = context.memory();
     this.audit = context.audit();
     this.failpoints = world.failpoints();
@@ -364,7 +362,7 @@ public final class Member {
   public void probe(boolean linearizable, Caller caller, Consumer<@Nullable String> done) {
     if (linearizable && replica.damage.isFound()) {
       done.accept(Damage.refusal().text());
-    } else if (linearizable && (!replica.isReady() || replica.raftLoop.isStandingBy())) {
+    } else if (linearizable && !replica.isReady()) {
       done.accept("etcdserver: the member is starting");
     } else if (linearizable) {
       replica.readIndex.probe(caller, () -> done.accept(null), why -> done.accept(why.text()));
@@ -389,23 +387,6 @@ public final class Member {
   /// Starts an election without waiting for the election timeout, unless there is a leader or an election.
   public void campaignIfLeaderless() {
     replica.raftLoop.campaignIfLeaderless();
-  }
-
-  /// Lets a member that has just become ready leave clients and leadership to the others for a while. It replicates and
-  /// votes as usual, but fails linearizable health checks.
-  ///
-  /// @param onStart runs unless this is the member's first start, or the cluster needs the member
-  /// @param onEnd runs once: when the cluster needs the member, after [#endStandby], or after the timeout
-  public void standBy(long timeoutNanos, Runnable onStart, Runnable onEnd) {
-    if (fresh) {
-      onEnd.run();
-    } else {
-      replica.raftLoop.standBy(timeoutNanos, onStart, onEnd);
-    }
-  }
-
-  public void endStandby() {
-    replica.raftLoop.endStandby();
   }
 
   // ---- Stopping ----

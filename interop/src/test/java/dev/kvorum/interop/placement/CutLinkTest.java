@@ -39,7 +39,7 @@ class CutLinkTest {
   void theThirdMemberTakesOverAndDoctorNamesTheLink() throws IOException {
     assumeTrue(Commands.run("id", "-u").strip().equals("0"), "network namespaces need root");
     try (Network network = new Network(3);
-        Cluster cluster = new Cluster(directory, Conditions.NONE, List.of("--warm-up-timeout=0s"), network::host)) {
+        Cluster cluster = new Cluster(directory, Conditions.NONE, List.of(), network::host)) {
       cluster.found(Collections.nCopies(3, Program.underTest()), _ -> {});
       Node leader = cluster.leader();
       List<Node> followers = cluster.nodes().stream().filter(node -> !node.equals(leader)).toList();

@@ -46,7 +46,7 @@ class LeaderTransfersTest {
 
   private void transfer(int times, int putsPerSecond, Conditions conditions) {
     List<Program> programs = Collections.nCopies(3, Program.underTest());
-    try (Cluster cluster = Cluster.start(directory, conditions, programs, "--warm-up-timeout=0s");
+    try (Cluster cluster = Cluster.start(directory, conditions, programs);
         PacedLoad load = new PacedLoad(cluster.nodes(), putsPerSecond)) {
       List<Node> nodes = cluster.nodes();
       for (int second = 0; second < WARM_UP_SECONDS; second++) {

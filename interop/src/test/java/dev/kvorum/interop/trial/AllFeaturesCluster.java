@@ -96,7 +96,7 @@ final class AllFeaturesCluster implements AutoCloseable {
             "--experimental-max-learners=2", "--snapshot-count=100", "--snapshot-catchup-entries=20",
             "--quota-backend-bytes=" + QUOTA_BYTES, "--compact-at-quota",
             "--quota-file=" + directory.resolve("quotas.yaml"), "--fair-admission=true", "--enable-ui",
-            "--warm-up-timeout=0s", "--hash-compare-interval=1s", "--self-heal", "--self-heal-backoff=0s",
+            "--hash-compare-interval=1s", "--self-heal", "--self-heal-backoff=0s",
             "--backup-url=" + store.url(), "--backup-key-file=" + store.keyFile(), "--backup-interval=200ms",
             "--backup-snapshot-interval=20s", "--backup-retention=7d", "--backup-buffer-bytes=16Mi"));
     flags.addAll(

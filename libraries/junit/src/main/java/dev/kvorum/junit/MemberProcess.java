@@ -74,10 +74,6 @@ final class MemberProcess implements AutoCloseable {
   void startAgain() {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD_")); // they are settings, too
-    if (command.stream().noneMatch(word -> word.startsWith("--warm-up-timeout="))) {
-      // Kvorum's warm-up takes seconds of processor time. etcd would refuse the flag, but ignores the variable.
-      builder.environment().put("ETCD_WARM_UP_TIMEOUT", "0s");
-    }
     try {
       Process process = workspace.start(builder);
       String thread = "kvorum-junit-" + name + "-output";

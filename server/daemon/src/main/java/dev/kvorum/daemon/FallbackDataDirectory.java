@@ -56,7 +56,7 @@ final class FallbackDataDirectory {
     return new ServerConfig(
         c.name(), dataDir, walDir, c.walDirGiven(), c.listeners(), c.bootstrap(), c.raft(), c.backend(), c.limits(),
         c.compaction(), c.security(), c.auth(), c.logging(), c.audit(), c.monitoring(), c.tracing(), c.checks(),
-        c.discovery(), c.gates(), c.maxLearners(), c.unsafeNoSync(), c.warmUpNanos(), c.healing(), c.backup(),
+        c.discovery(), c.gates(), c.maxLearners(), c.unsafeNoSync(), c.healing(), c.backup(),
         c.pendingFlags());
   }
 }

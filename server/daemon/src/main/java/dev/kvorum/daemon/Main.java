@@ -3,7 +3,6 @@ package dev.kvorum.daemon;
 import dev.kvorum.api.net.NameCache;
 import dev.kvorum.daemon.log.Logs;
 import dev.kvorum.daemon.systemd.InitDaemon;
-import dev.kvorum.daemon.warmup.WarmUp;
 import dev.kvorum.env.Linux;
 import dev.kvorum.env.NativeText;
 import dev.kvorum.node.RestartRequiredException;
@@ -66,6 +65,7 @@ public final class Main {
   static Ending run(List<String> words) {
     NameCache.forgetSoon();
     ProcessTls.configure();
+    NativeCryptography.install();
     String program = System.getProperty(PROGRAM_PROPERTY, "etcd");
     return switch (Arguments.read(program, words, NativeText.variables(), DefaultHost::ofDefaultRoute)) {
       case StartRequest.Help() -> new Ending(help());
@@ -119,8 +119,6 @@ public final class Main {
     }
     Logs.write(notes);
     warnIfPortable();
-    // a request must not wait until a compiler has used up its time slice
-    Linux.find().ifPresent(linux -> linux.shortenTimeSlices(thread -> !thread.contains("CompilerThre")));
     StartupCache.warnIfUnused();
     try {
       Descriptors.requireEnough();
@@ -176,9 +174,6 @@ public final class Main {
     CompletableFuture<Object> end = CompletableFuture.anyOf(signals.came(), server.whenRemoved(), restart);
     // a member that halts before it is ready ends the process in Logs.die()
     CompletableFuture.anyOf(server.whenReady().exceptionallyCompose(halted -> new CompletableFuture<>()), end).join();
-    if (isFirstStart && !end.isDone()) {
-      CompletableFuture.anyOf(WarmUp.start(server, config.warmUpNanos(), end), end).join();
-    }
     if (!end.isDone()) {
       try {
         server.serveClients();

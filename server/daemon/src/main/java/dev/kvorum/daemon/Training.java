@@ -1,6 +1,5 @@
 package dev.kvorum.daemon;
 
-import dev.kvorum.daemon.warmup.WarmUp;
 import dev.kvorum.server.EtcdServer;
 import dev.kvorum.server.config.Arguments;
 import dev.kvorum.server.config.StartRequest;
@@ -21,13 +20,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import sun.misc.Signal;
 
-/// Runs three short server sessions to train the JVM's start-up cache: the loaded classes, the hot methods and their
-/// profiles. Code that is not run here costs each start tenths of a second, and the first clients seconds.
+/// Runs three short server sessions to train the JVM's start-up cache: the loaded classes and the hot methods.
+/// Code that is not run here costs each start tenths of a second, and the first clients seconds.
 ///
 /// The server starts as in [Main]: alone on an empty directory, alone on the resulting data, and as one of three
-/// members, which covers elections and peer traffic. The other two members run in this process. The clients
-/// ([TrainingClients]) run in a separate process, so that they do not affect the profiles of shared libraries. The
-/// caller removes the temporary directory.
+/// members with mutual TLS, which covers elections and peer traffic. The other two members run in this process. The
+/// clients ([TrainingClients]) run in a separate process, so that their code stays out of the cache. The caller removes
+/// the temporary directory.
 final class Training {
   private static final String ANY_PORT = "http://127.0.0.1:0";
   private static final Pattern SERVING =
@@ -45,22 +44,24 @@ final class Training {
   private static final long CLIENTS_SECONDS_MAX = 400;
 
   private final Path directory;
+  private final Path certificates;
 
   /// Keeps the sockets of [#reservePeerUrls] open until this JVM ends.
   private final List<Socket> reservations = new ArrayList<>();
 
-  private Training(Path directory) {
+  private Training(Path directory, Path certificates) {
     this.directory = directory;
+    this.certificates = certificates;
   }
 
-  public static void main(String[] none) throws Exception {
-    Training training = new Training(Files.createTempDirectory("kvorum-training"));
+  /// @param words the directory with `root.crt`, and with the certificates and keys `ec` and `rsa` below that CA
+  public static void main(String[] words) throws Exception {
+    Training training = new Training(Files.createTempDirectory("kvorum-training"), Path.of(words[0]));
     training.liveAlone("first", true);
     // a cold member under load is slow, and says so
     training.liveAlone(
         "second", false, "--warning-unary-request-duration=1ns", "--warning-apply-duration=1ns", "--snapshot-count=10");
     training.liveAmongOthers();
-    training.warmUpWithTls();
     System.exit(0);
   }
 
@@ -70,7 +71,7 @@ final class Training {
     Path log = directory.resolve(life + ".log");
     List<String> flags = new ArrayList<>(flags("alone", ANY_PORT, "alone=" + ANY_PORT, log));
     flags.addAll(List.of(more));
-    live(flags, () -> ask(log, busy));
+    live(flags, () -> ask(log, busy, ""));
   }
 
   /// The other members start once this one's logging is set up. They stop last, so that this member transfers its
@@ -84,25 +85,15 @@ final class Training {
     Path log = directory.resolve("third.log");
     List<EtcdServer> others = new CopyOnWriteArrayList<>();
     live(
-        flags("member-0", urls.getFirst(), founders.toString(), log),
+        tlsFlags("member-0", urls.getFirst(), founders.toString(), log),
         () -> {
           awaitLine(log, STARTING);
           for (int i = 1; i < MEMBERS; i++) {
-            others.add(start(flags("member-" + i, urls.get(i), founders.toString(), log)));
+            others.add(start(tlsFlags("member-" + i, urls.get(i), founders.toString(), log)));
           }
-          ask(log, true);
+          ask(log, true, certificates.toString());
         });
     others.forEach(EtcdServer::stop);
-  }
-
-  /// Puts the classes of TLS and of the warm-up into the cache.
-  private void warmUpWithTls() throws IOException, InterruptedException {
-    List<String> flags = new ArrayList<>(flags("secure", ANY_PORT, "secure=" + ANY_PORT, directory.resolve("tls.log")));
-    flags.addAll(List.of("--auto-tls", "--listen-client-urls=https://127.0.0.1:0"));
-    EtcdServer server = start(flags);
-    server.whenReady().join();
-    WarmUp.train(server);
-    server.stop();
   }
 
   private static EtcdServer start(List<String> flags) throws IOException {
@@ -125,15 +116,28 @@ final class Training {
       reservations.add(socket);
       socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       socket.setReuseAddress(true); // after the bind, so that the kernel picks a port that no other socket shares
-      urls.add("http://127.0.0.1:" + socket.getLocalPort());
+      urls.add("https://127.0.0.1:" + socket.getLocalPort());
     }
     return urls;
   }
 
+  private List<String> tlsFlags(String name, String peerUrl, String founders, Path log) {
+    List<String> flags = new ArrayList<>(flags(name, peerUrl, founders, log));
+    for (String prefix : List.of("--", "--peer-")) {
+      flags.add(prefix + "cert-file=" + certificates.resolve("rsa.crt"));
+      flags.add(prefix + "key-file=" + certificates.resolve("rsa.key"));
+      flags.add(prefix + "trusted-ca-file=" + certificates.resolve("root.crt"));
+      flags.add(prefix + "client-cert-auth");
+    }
+    return flags;
+  }
+
+  /// Clients have the scheme of peers.
   private List<String> flags(String name, String peerUrl, String founders, Path log) {
+    String clientUrl = peerUrl.replaceFirst("\\d+$", "0");
     return List.of(
-        "--name=" + name, "--data-dir=" + directory.resolve(name), "--listen-client-urls=" + ANY_PORT,
-        "--advertise-client-urls=" + ANY_PORT, "--listen-peer-urls=" + peerUrl,
+        "--name=" + name, "--data-dir=" + directory.resolve(name), "--listen-client-urls=" + clientUrl,
+        "--advertise-client-urls=" + clientUrl, "--listen-peer-urls=" + peerUrl,
         "--initial-advertise-peer-urls=" + peerUrl, "--initial-cluster=" + founders, "--log-outputs=stderr," + log);
   }
 
@@ -159,14 +163,15 @@ final class Training {
     beside.get();
   }
 
-  private static void ask(Path log, boolean busy) throws IOException, InterruptedException {
+  /// @param certificates empty for no TLS
+  private static void ask(Path log, boolean busy, String certificates) throws IOException, InterruptedException {
     String port = awaitLine(log, SERVING).group(1);
     Process clients =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow", SILENT, "-cp", System.getProperty("java.class.path"),
-                CLIENTS_CLASS, port, Boolean.toString(busy))
+                CLIENTS_CLASS, port, Boolean.toString(busy), certificates)
             .inheritIO()
             .start();
     if (!clients.waitFor(CLIENTS_SECONDS_MAX, TimeUnit.SECONDS)) {

@@ -31,32 +31,42 @@ import dev.kvorum.api.etcdserverpb.WatchGrpc;
 import dev.kvorum.api.etcdserverpb.WatchProgressRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
+import dev.kvorum.api.tls.Identity;
+import dev.kvorum.api.tls.ShownIdentity;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import javax.net.SocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /// What Kubernetes, other clients, operators and their probes send to a member, for its [Training]: first everything
 /// once, then for a moment what is frequent, on many connections.
 final class TrainingClients {
   private static final int CONNECTIONS = 20;
   private static final int IN_FLIGHT = 10;
-  private static final int PAGES = 50;
+  private static final int LARGE_LISTS = 120;
 
   /// Of each client under load. Counted, not timed, or a slow machine would build a worse cache: enough for a
   /// request's way to pass the thresholds of `dist/pack`.
@@ -80,17 +90,31 @@ final class TrainingClients {
 
   private final int port;
   private final boolean isBusy;
+  private final @Nullable JdkSslContext tls;
   private final List<ManagedChannel> channels = new ArrayList<>();
 
-  private TrainingClients(int port, boolean isBusy) {
+  private TrainingClients(int port, boolean isBusy, @Nullable JdkSslContext tls) {
     this.port = port;
     this.isBusy = isBusy;
+    this.tls = tls;
   }
 
-  /// The server's port, and whether it is to be under load for a moment; everything is asked once in any case.
+  /// @param args the server's port; whether it is to be under load for a moment; the directory of the certificates,
+  ///     or nothing for no TLS
   public static void main(String[] args) throws IOException, InterruptedException {
-    new TrainingClients(Integer.parseInt(args[0]), Boolean.parseBoolean(args[1])).run();
+    JdkSslContext tls = args[2].isEmpty() ? null : tlsOf(Path.of(args[2]));
+    new TrainingClients(Integer.parseInt(args[0]), Boolean.parseBoolean(args[1]), tls).run();
     System.exit(0);
+  }
+
+  private static JdkSslContext tlsOf(Path certificates) throws IOException {
+    byte[] chain = Files.readAllBytes(certificates.resolve("ec.crt"));
+    Identity identity = Identity.of(chain, Files.readAllBytes(certificates.resolve("ec.key")));
+    return (JdkSslContext)
+        GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
+            .keyManager(new ShownIdentity(identity))
+            .trustManager(certificates.resolve("root.crt").toFile())
+            .build();
   }
 
   private static ByteString utf8(String text) {
@@ -99,7 +123,8 @@ final class TrainingClients {
 
   private void run() throws IOException, InterruptedException {
     for (int i = 0; i < CONNECTIONS; i++) {
-      channels.add(NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().directExecutor().build());
+      NettyChannelBuilder builder = NettyChannelBuilder.forAddress("127.0.0.1", port).directExecutor();
+      channels.add((tls == null ? builder.usePlaintext() : builder.sslContext(tls)).build());
     }
     everythingOnce(channels.getFirst());
     if (isBusy) {
@@ -112,6 +137,7 @@ final class TrainingClients {
 
   private void everythingOnce(ManagedChannel channel) throws IOException, InterruptedException {
     StreamObserver<WatchRequest> watch = watch(channel);
+    largeLists(KVGrpc.newBlockingStub(channel));
     KVGrpc.KVBlockingStub kv = // with a deadline, as most callers have
         KVGrpc.newBlockingStub(channel).withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
     ByteString key = utf8(PREFIX + "once");
@@ -146,6 +172,17 @@ final class TrainingClients {
         WatchRequest.newBuilder().setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(0)).build());
   }
 
+  /// Responses that are sent in chunks.
+  private void largeLists(KVGrpc.KVBlockingStub kv) {
+    ByteString value = ByteString.copyFrom(new byte[10_000]);
+    for (int i = 0; i < 150; i++) {
+      kv.put(PutRequest.newBuilder().setKey(utf8("/large/" + i)).setValue(value).build());
+    }
+    for (int i = 0; i < (isBusy ? LARGE_LISTS : 1); i++) {
+      kv.range(RangeRequest.newBuilder().setKey(utf8("/large/")).setRangeEnd(utf8("/large0")).build());
+    }
+  }
+
   private static void leases(ManagedChannel channel, KVGrpc.KVBlockingStub kv) {
     LeaseGrpc.LeaseBlockingStub leases = LeaseGrpc.newBlockingStub(channel);
     long lease = leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build()).getID();
@@ -165,7 +202,8 @@ final class TrainingClients {
   }
 
   private void http(String method, String path) throws IOException {
-    try (Socket socket = new Socket(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port)) {
+    SocketFactory sockets = tls == null ? SocketFactory.getDefault() : tls.context().getSocketFactory();
+    try (Socket socket = sockets.createSocket(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port)) {
       String request = method + " " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\nAccept: */*\r\nConnection: close\r\n\r\n";
       socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
       try (InputStream answer = socket.getInputStream()) {
@@ -206,10 +244,6 @@ final class TrainingClients {
       for (int j = 0; j < IN_FLIGHT; j++) {
         new Controller(KVGrpc.newStub(channel), i * IN_FLIGHT + j, ended).next();
       }
-    }
-    for (int i = 0; i < PAGES; i++) {
-      http("GET", "/health");
-      http("GET", "/metrics");
     }
     if (!ended.await(LOAD_SECONDS_MAX, TimeUnit.SECONDS)) {
       throw new IllegalStateException("some requests have not been answered");

@@ -8,6 +8,7 @@ import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.Disks;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.Loops;
+import dev.kvorum.env.MemoryDisk;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.ThreadLoops;
 import dev.kvorum.member.bootstrap.FirstStart;
@@ -60,7 +61,7 @@ class NodeTest {
 
   @Test
   void withoutLockWaitADirectoryInUseIsAnErrorThatNamesIt(@TempDir Path directory) throws Exception {
-    MemberConfig member = InMemoryNode.fitted(MemberConfig.of("m", directory));
+    MemberConfig member = MemberConfig.of("m", directory);
     NodeSettings settings = NodeSettings.of(member).withoutLockWait();
     try (Node first = Node.start(settings, onMachineDisk(), FirstStart.founding(member))) {
       first.whenReady().get(30, TimeUnit.SECONDS);
@@ -75,7 +76,7 @@ class NodeTest {
   /// The portable disk cannot see etcd's lock on the db if etcd runs in another container.
   @Test
   void aLockedWalIsEnoughToRefuseADirectoryBeforeAnythingIsChanged(@TempDir Path directory) throws Exception {
-    MemberConfig member = InMemoryNode.fitted(MemberConfig.of("m", directory));
+    MemberConfig member = MemberConfig.of("m", directory);
     NodeSettings settings = NodeSettings.of(member).withoutLockWait();
     Node.start(settings, onMachineDisk(), FirstStart.founding(member)).close();
     Path unfinished = Files.createFile(member.snapDir().resolve("db.tmp.0"));
@@ -91,7 +92,7 @@ class NodeTest {
 
   @Test
   void aDataDirectoryInMemoryIsNotCreatedOnTheMachine(@TempDir Path parent) throws Exception {
-    Disk disk = InMemoryNode.newDisk();
+    Disk disk = new MemoryDisk();
     Path path = parent.resolve("data");
     DataDirectory.inspect(disk, path).makeWritable();
     disk.createDirectories(path.resolve("member"));

@@ -4,7 +4,6 @@ import dev.kvorum.env.Disk;
 import dev.kvorum.env.Linux;
 import dev.kvorum.env.World;
 import dev.kvorum.member.Member;
-import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.request.MemoryBudget;
@@ -37,7 +36,6 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,7 +71,8 @@ public final class EtcdServer {
     void halted(String what, Throwable cause);
   }
 
-  EtcdServer(ServerConfig config, Listeners listeners, MemberTls tls, Node node, ServerEnvironment environment) {
+  private EtcdServer(
+      ServerConfig config, Listeners listeners, MemberTls tls, Node node, ServerEnvironment environment) {
     this.config = config;
     this.listeners = listeners;
     this.tls = tls;
@@ -157,11 +156,7 @@ public final class EtcdServer {
       ServerConfig config, NodeSettings settings, Listeners listeners, OnHalt onHalt, ServerEnvironment environment)
       throws IOException {
     MemberTls tls = new MemberTls(config, environment.handshakes());
-    long timeoutNanos = settings.member().requestTimeoutNanos();
-    Node node =
-        startNode(
-            config, settings, listeners, tls, onHalt, environment,
-            dialling -> new ClusterEntry(config, environment.peers().next(), dialling, timeoutNanos));
+    Node node = startNode(config, settings, listeners, tls, onHalt, environment);
     try {
       EtcdServer server = new EtcdServer(config, listeners, tls, node, environment);
       StartReport.logQuota(config.backend());
@@ -175,14 +170,13 @@ public final class EtcdServer {
   }
 
   /// Starts the node with its links to the other members. The peer port accepts connections while the node starts.
-  static Node startNode(
+  private static Node startNode(
       ServerConfig config,
       NodeSettings settings,
       Listeners listeners,
       MemberTls tls,
       OnHalt onHalt,
-      ServerEnvironment environment,
-      Function<Dialling, FirstStart> firstStart)
+      ServerEnvironment environment)
       throws IOException {
     EtcdMetrics metrics = new EtcdMetrics();
     World world = environment.world();
@@ -211,7 +205,9 @@ public final class EtcdServer {
         listeners.metrics().serve(tls::http, ClientServices.httpOnly(config, environment.budget(), pages));
         node = Node.start(settings, nodeEnvironment, startupLinks, pages::show);
       } else {
-        node = Node.start(settings, nodeEnvironment, firstStart.apply(dialling), startupLinks);
+        long timeoutNanos = settings.member().requestTimeoutNanos();
+        ClusterEntry entry = new ClusterEntry(config, environment.peers().next(), dialling, timeoutNanos);
+        node = Node.start(settings, nodeEnvironment, entry, startupLinks);
       }
     }
     port.open(node.member().peers());
@@ -300,14 +296,6 @@ public final class EtcdServer {
 
   public Node node() {
     return node;
-  }
-
-  ServerConfig config() {
-    return config;
-  }
-
-  MemberTls tls() {
-    return tls;
   }
 
   /// The member, for programs that run the server in their own process.

@@ -10,7 +10,6 @@ import dev.kvorum.env.ThreadLoops;
 import dev.kvorum.env.ThreadPool;
 import dev.kvorum.member.access.Passwords;
 import dev.kvorum.member.request.MemoryBudget;
-import dev.kvorum.node.InMemoryNode;
 import dev.kvorum.server.failpoint.FailpointServer;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.tls.Handshakes;
@@ -18,7 +17,6 @@ import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The resources that all servers of a process share.
@@ -57,17 +55,9 @@ record SharedResources(
   }
 
   static SharedResources create(MemoryBudget budget, Failpoints failpoints) {
-    return create(Disks.preferLinux(), Processors.usable(), budget, failpoints);
-  }
-
-  /// The resources of a [ThrowAwayCluster], which ends them with [#endEventLoops]. Its other threads end when idle.
-  static SharedResources throwAway() {
-    return create(InMemoryNode.newDisk(), 1, new MemoryBudget(InMemoryNode.BUDGET_BYTES), Failpoints.NONE);
-  }
-
-  private static SharedResources create(Disk disk, int processors, MemoryBudget budget, Failpoints failpoints) {
+    int processors = Processors.usable();
     return new SharedResources(
-        disk,
+        Disks.preferLinux(),
         new ThreadLoops(processors),
         new EventLoops(processors),
         new EventLoops("peers", Math.ceilDiv(processors, PROCESSORS_PER_PEER_THREAD)),
@@ -87,10 +77,5 @@ record SharedResources(
   ServerEnvironment environment() {
     return new ServerEnvironment(
         RealWorld.create(disk, loops, failpoints), budget, hashing, connections, peers, handshakes);
-  }
-
-  void endEventLoops() {
-    connections.shutdownGracefully(0, 0, TimeUnit.SECONDS);
-    peers.shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 }

@@ -1,6 +1,5 @@
 package dev.kvorum.rig;
 
-import dev.kvorum.testing.Tier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -45,15 +44,12 @@ public class ChildProcess implements AutoCloseable {
     return name;
   }
 
-  /// Starts a process and does not wait. The CI tier turns Kvorum's warm-up off, which saves processor time.
+  /// Starts a process and does not wait.
   ///
   /// @param variables are added to the environment
   public void launch(List<String> commandLine, Map<String, String> variables) {
     ProcessBuilder builder = Commands.builder(commandLine);
     builder.environment().putAll(variables);
-    if (Tier.current() == Tier.CI) {
-      builder.environment().put("ETCD_WARM_UP_TIMEOUT", "0s");
-    }
     try {
       Files.createDirectories(log.getParent());
       logBytesAtLaunch = log.toFile().length();

@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// The trusted root certificates: those of a CA file, or those of the machine. Any thread.
@@ -23,6 +24,7 @@ public final class Authorities {
   /// Certificates in DER. A machine has over a hundred, and a handshake parses only those that it needs.
   private final Map<ByteBuffer, Set<ByteBuffer>> bySubject = new HashMap<>();
 
+  private final Map<ByteBuffer, List<ChainLink>> parsed = new ConcurrentHashMap<>();
   private final List<X509Certificate> advertised;
 
   private Authorities(List<byte[]> roots, List<X509Certificate> advertised) {
@@ -125,6 +127,10 @@ public final class Authorities {
 
   /// The roots with exactly this encoded subject, without those that Go would not parse.
   List<ChainLink> named(ByteBuffer subject) {
+    return bySubject.containsKey(subject) ? parsed.computeIfAbsent(subject, this::parse) : List.of();
+  }
+
+  private List<ChainLink> parse(ByteBuffer subject) {
     List<ChainLink> roots = new ArrayList<>();
     for (ByteBuffer root : bySubject.getOrDefault(subject, Set.of())) {
       try {
@@ -133,6 +139,6 @@ public final class Authorities {
         continue;
       }
     }
-    return roots;
+    return List.copyOf(roots);
   }
 }

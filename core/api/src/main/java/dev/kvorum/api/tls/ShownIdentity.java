@@ -14,13 +14,24 @@ public final class ShownIdentity extends X509ExtendedKeyManager {
   private static final String ALIAS = "identity";
 
   private final Identity identity;
+  private final boolean isOfAnyType;
 
   public ShownIdentity(Identity identity) {
+    this(identity, false);
+  }
+
+  private ShownIdentity(Identity identity, boolean isOfAnyType) {
     this.identity = identity;
+    this.isOfAnyType = isOfAnyType;
+  }
+
+  /// For a library that finds out by itself whether the key fits. Netty asks only for the key types of TLS 1.2.
+  public static ShownIdentity ofAnyType(Identity identity) {
+    return new ShownIdentity(identity, true);
   }
 
   private @Nullable String aliasFor(String... keyTypes) {
-    return List.of(keyTypes).contains(typeOfKey()) ? ALIAS : null;
+    return isOfAnyType || List.of(keyTypes).contains(typeOfKey()) ? ALIAS : null;
   }
 
   /// As the JDK names the kinds of keys that a signature may be made with.

@@ -3,6 +3,7 @@ package dev.kvorum.api.tls;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -34,18 +35,22 @@ public final class TlsFailure {
           "decode_error", "error decoding message",
           "decrypt_error", "error decrypting message");
 
-  /// Maps the JDK's messages to Go's.
-  private static final Map<String, String> WORDS =
+  /// Maps Go's messages to those of the JDK, of BoringSSL and of Netty.
+  private static final Map<String, List<String>> WORDS =
       Map.of(
-          "Empty client certificate chain", "tls: client didn't provide a certificate",
-          "no cipher suites in common", "tls: no cipher suite supported by both client and server",
-          "No available authentication scheme",
+          "tls: client didn't provide a certificate",
+          List.of("Empty client certificate chain", "PEER_DID_NOT_RETURN_A_CERTIFICATE"),
+          "tls: no cipher suite supported by both client and server",
+          List.of("no cipher suites in common", "NO_SHARED_CIPHER"),
           "tls: peer doesn't support any of the certificate's signature algorithms",
-          "is not enabled or supported in server context", "tls: client offered only unsupported versions",
-          "AEAD cipher fragment (2)", // with ChaCha20, the JDK does not read an alert that is not encrypted
+          List.of("No available authentication scheme", "NO_COMMON_SIGNATURE_ALGORITHMS"),
+          "tls: client offered only unsupported versions",
+          List.of("is not enabled or supported in server context", "UNSUPPORTED_PROTOCOL"),
+          // with ChaCha20, the JDK does not read an alert that is not encrypted
           "remote error: tls: unencrypted alert; the other side has probably refused the certificate",
-          "Unsupported or unrecognized SSL message", "tls: first record does not look like a TLS handshake",
-          "not an SSL/TLS record", "tls: first record does not look like a TLS handshake"); // Netty's words
+          List.of("AEAD cipher fragment (2)"),
+          "tls: first record does not look like a TLS handshake",
+          List.of("Unsupported or unrecognized SSL message", "not an SSL/TLS record", "WRONG_VERSION_NUMBER"));
 
   private TlsFailure() {}
 
@@ -89,7 +94,9 @@ public final class TlsFailure {
       String name = alert.group(1).toLowerCase(Locale.ROOT);
       return Stream.of("remote error: tls: " + ALERTS.getOrDefault(name, name.replace('_', ' ')));
     }
-    return WORDS.entrySet().stream().filter(known -> text.contains(known.getKey())).map(Map.Entry::getValue);
+    return WORDS.entrySet().stream()
+        .filter(known -> known.getValue().stream().anyMatch(text::contains))
+        .map(Map.Entry::getKey);
   }
 
   /// The messages of `why` and of its causes, without repetitions.

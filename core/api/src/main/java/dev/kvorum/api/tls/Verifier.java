@@ -4,6 +4,7 @@ import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Judges the certificates of the other side of a handshake, by rules that the JDK adds nothing to.
 public final class Verifier extends X509ExtendedTrustManager {
   private final Rule rule;
+  private final UnaryOperator<CertificateException> wrapRefusal;
   private final X509Certificate[] authorities;
 
   /// What a chain must fulfil.
@@ -25,8 +27,20 @@ public final class Verifier extends X509ExtendedTrustManager {
 
   /// @param authorities sent to the peer, which may use them to choose its certificate
   public Verifier(Rule rule, X509Certificate... authorities) {
+    this(rule, UnaryOperator.identity(), authorities);
+  }
+
+  private Verifier(Rule rule, UnaryOperator<CertificateException> wrapRefusal, X509Certificate[] authorities) {
     this.rule = rule;
+    this.wrapRefusal = wrapRefusal;
     this.authorities = authorities;
+  }
+
+  /// The same rules, for a library that chooses its alert by the type of the exception.
+  ///
+  /// @param wrap must keep the refusal as the cause
+  public Verifier refusingWith(UnaryOperator<CertificateException> wrap) {
+    return new Verifier(rule, wrap, authorities);
   }
 
   @Override
@@ -45,7 +59,7 @@ public final class Verifier extends X509ExtendedTrustManager {
     try {
       rule.check(List.of(chain), host);
     } catch (CertificateException e) {
-      throw new RefusedCertificate(chain[0], e);
+      throw wrapRefusal.apply(new RefusedCertificate(chain[0], e));
     }
   }
 

@@ -3,11 +3,11 @@ package dev.kvorum.env.linux;
 import dev.kvorum.env.ChildProcess;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.Linux;
-import dev.kvorum.env.MemoryDisk;
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /// The implementation that [Linux#find] loads by its name. Creating it makes no native call.
 public final class NativeLinux implements Linux {
@@ -17,18 +17,8 @@ public final class NativeLinux implements Linux {
   }
 
   @Override
-  public Disk warmUpDisk(long mapBytesMax) {
-    return new MemoryDisk(length -> new NativeMirror(Math.min(length, mapBytesMax)));
-  }
-
-  @Override
   public void lockMemory() throws IOException {
     Posix.lockMemory();
-  }
-
-  @Override
-  public void shortenTimeSlices(Predicate<String> threadNames) {
-    TimeSlices.shorten(threadNames);
   }
 
   @Override
@@ -50,5 +40,11 @@ public final class NativeLinux implements Linux {
   public ChildProcess start(String file, List<String> arguments, List<String> environment, Set<Integer> descriptors)
       throws IOException {
     return NativeProcess.start(file, arguments, environment, descriptors);
+  }
+
+  @Override
+  public ArrayFunction findFunction(Path library, String name) throws IOException {
+    MemorySegment function = SymbolTable.find(library, name);
+    return (pointer, array) -> Posix.call(function, pointer, array);
   }
 }

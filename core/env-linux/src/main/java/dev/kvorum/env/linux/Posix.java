@@ -142,6 +142,14 @@ public final class Posix {
     }
   }
 
+  /// Calls a function that takes a pointer, an array and the array's length, and returns an int.
+  static int call(MemorySegment function, long pointer, short[] array) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment copy = arena.allocateFrom(JAVA_SHORT, array);
+      return (int) call(function, callState(arena), pointer, copy.address(), array.length);
+    }
+  }
+
   /// What one call left behind, valid as long as `arena`.
   private static MemorySegment callState(Arena arena) {
     return arena.allocate(CALL_STATE);

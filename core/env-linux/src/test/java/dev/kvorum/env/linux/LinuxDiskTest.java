@@ -116,18 +116,4 @@ class LinuxDiskTest extends LocalDiskContract {
   void theDiskOfThisMachineIsTheLinuxDiskWhereNativeAccessIsEnabled() {
     assertThat(Disks.ofThisMachine()).isInstanceOf(LinuxDisk.class);
   }
-
-  /// Otherwise the warm-up would make the reads of the storage engine polymorphic.
-  @Test
-  void theWarmUpDiskHasMappingsOfTheSameClass() throws Exception {
-    try (DiskFile real = disk.open(directory.resolve("f"), Disk.OpenMode.CREATE);
-        DiskFile warmUp = new NativeLinux().warmUpDisk(4096).open(Path.of("/f"), Disk.OpenMode.CREATE);
-        DiskFile.Mapping realMap = real.map(1L << 33);
-        DiskFile.Mapping warmUpMap = warmUp.map(1L << 33)) {
-      warmUp.write(bytes("abc"), 4094);
-      assertThat(warmUpMap).hasSameClassAs(realMap);
-      assertThat(warmUpMap.size()).isEqualTo(4096);
-      assertThat(warmUpMap.getByte(4095)).isEqualTo((byte) 'b');
-    }
-  }
 }

@@ -28,22 +28,18 @@ final class FastElection {
   private final Loop loop;
   private final PeerLinks links;
   private final Supplier<PeerView> peers;
-  private final Standby standby;
   private final Stalls stalls;
   private final boolean isReadReplica;
   private Cancellable turn = () -> {};
   private boolean awaitsFirstTurn;
   private boolean anotherStands;
 
-  FastElection(
-      RawNode node, MemberConfig config, Loop loop, PeerLinks links, Supplier<PeerView> peers, Standby standby,
-      Stalls stalls) {
+  FastElection(RawNode node, MemberConfig config, Loop loop, PeerLinks links, Supplier<PeerView> peers, Stalls stalls) {
     this.node = node;
     this.options = config.raft();
     this.loop = loop;
     this.links = links;
     this.peers = peers;
-    this.standby = standby;
     this.stalls = stalls;
     this.isReadReplica = config.cluster().isReadReplica();
   }
@@ -87,9 +83,7 @@ final class FastElection {
       turn.cancel();
       anotherStands = false;
       awaitsFirstTurn = true;
-      boolean isLast = standby.isActive();
-      long before =
-          node.confState().voters().stream().filter(id -> id != member && (isLast || campaignsEarlier(id))).count();
+      long before = node.confState().voters().stream().filter(id -> id != member && campaignsEarlier(id)).count();
       long turnNanos = before * TURN_TICKS * options.tickNanos();
       // a short delay lets the other followers detect the loss, too
       standIn(options.tickNanos() / 4 + turnNanos, options.electionNanos() / 2 + turnNanos, options.electionTicks());

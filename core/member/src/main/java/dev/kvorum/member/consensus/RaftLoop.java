@@ -76,7 +76,6 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final ConfChangeFence fence;
   private final OwnRemoval ownRemoval;
   private final WriteBacklog backlog;
-  private final Standby standby;
   private final FastElection fastElection;
   private final Availability availability;
   private final LeadershipLog leadershipLog;
@@ -190,8 +189,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     this.receivers = new SnapshotReceivers(node, logLoop, loop, world.loops().workers(), config.raft().tickNanos());
     node.useCompactedLog(receivers);
     this.backlog = new WriteBacklog(node, context.memory(), stateMemory);
-    this.standby = new Standby(node, links, world.clock());
-    this.fastElection = new FastElection(node, config, loop, links, peers, standby, stalls);
+    this.fastElection = new FastElection(node, config, loop, links, peers, stalls);
     this.plannedStop = new PlannedStop(node, config, world.clock(), loop, links, transfers, leadershipLog);
   }
 
@@ -277,21 +275,6 @@ public final class RaftLoop implements ApplyLoop.Source {
         node.campaign();
       }
     }
-  }
-
-  /// See [Standby#start]. Any thread; answered on this loop.
-  public void standBy(long timeoutNanos, Runnable onStart, Runnable onEnd) {
-    loop.execute(() -> standby.start(timeoutNanos, onStart, onEnd));
-  }
-
-  /// Any thread.
-  public void endStandby() {
-    loop.execute(standby::end);
-  }
-
-  /// Any thread.
-  public boolean isStandingBy() {
-    return standby.isActive();
   }
 
   public Loop loop() {
@@ -502,7 +485,6 @@ public final class RaftLoop implements ApplyLoop.Source {
         config.raft().tickNanos(),
         () -> {
           tick();
-          standby.check();
           plannedStop.tick();
           receivers.tick(log.firstIndex());
           availability.tick(observe());
@@ -655,7 +637,6 @@ public final class RaftLoop implements ApplyLoop.Source {
       lifecycle.leaderChanged(before.lead(), now.lead(), now.term());
       reads.leaderChanged(now.lead());
       heartbeats.leaderChanged();
-      standby.check();
     }
     if (now.leader() && before.leader() && now.term() == before.term() && now.committed() > before.committed()) {
       tap.committed(now.committed(), now.term());

@@ -71,10 +71,8 @@ final class Observer {
       return Fitness.DAMAGED;
     } else if (raftLoop.stalls().present() != null) {
       return Fitness.HUNG;
-    } else if (!own.isReady()) {
-      return Fitness.UNKNOWN;
     }
-    return raftLoop.isStandingBy() ? Fitness.STANDBY : Fitness.HEALTHY;
+    return own.isReady() ? Fitness.HEALTHY : Fitness.UNKNOWN;
   }
 
   private PlacementReport reportOf(long id) {

@@ -10,9 +10,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.Disks;
 import dev.kvorum.env.Failpoints;
+import dev.kvorum.env.MemoryDisk;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.member.request.MemoryBudget;
-import dev.kvorum.node.InMemoryNode;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.testing.Ports;
 import java.io.IOException;
@@ -175,7 +175,7 @@ class NetworkMemberTest {
   @Test
   void aMemberInMemoryWritesNoCertificateToTheMachine() {
     assertThatIOException()
-        .isThrownBy(() -> start(config(directory.resolve("data"), "--peer-auto-tls"), InMemoryNode.newDisk()))
+        .isThrownBy(() -> start(config(directory.resolve("data"), "--peer-auto-tls"), new MemoryDisk()))
         .withMessageContaining("auto TLS needs a data directory on disk");
     assertThat(directory).isEmptyDirectory();
   }

@@ -418,9 +418,7 @@ final class FlagTable {
     add("bootstrap-defrag-threshold-megabytes", UINT, "0",
             "Defragment before serving if that frees at least this much, 0 for never.")
         .unit("megabytes");
-    add("warm-up-timeout", DURATION_WITH_DAYS, "1ms",
-        "How long a restarted member may warm up before it serves clients, if its cluster has a quorum without it."
-            + "\nBelow 1s, it serves at once, and warms up only while it is idle. 0 turns all warming up off.");
+    add("warm-up-timeout", DURATION_WITH_DAYS, "1ms", "Without effect: a member needs no warm-up.").inert();
     add("max-learners", INT, "1", "Learners that a cluster may have. The same on all members.");
     add("read-replica", BOOL, "false",
         "Join as a permanent learner that serves the whole client API. Includes --self-heal. All members need"

@@ -151,7 +151,6 @@ final class Resolution {
         FeatureGates.parse(values.text("feature-gates")),
         intOf("max-learners"),
         values.bool("unsafe-no-fsync"),
-        values.number("warm-up-timeout"),
         HealingFlags.read(values),
         BackupFlags.read(values),
         pendingFlags());

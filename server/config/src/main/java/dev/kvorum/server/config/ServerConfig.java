@@ -11,7 +11,6 @@ import java.util.Map;
 /// @param walDirGiven what `--wal-dir` said, empty when nothing
 /// @param maxLearners learners a cluster may have
 /// @param unsafeNoSync never wait for the disk
-/// @param warmUpNanos `--warm-up-timeout`, which only `bin/etcd` acts on
 /// @param pendingFlags flags that were given and have no effect here
 public record ServerConfig(
     String name,
@@ -35,7 +34,6 @@ public record ServerConfig(
     FeatureGates gates,
     int maxLearners,
     boolean unsafeNoSync,
-    long warmUpNanos,
     Healing healing,
     Backup backup,
     List<String> pendingFlags) {
@@ -43,8 +41,8 @@ public record ServerConfig(
   public ServerConfig withListeners(Listeners changed) {
     return new ServerConfig(
         name, dataDir, walDir, walDirGiven, changed, bootstrap, raft, backend, limits, compaction, security, auth,
-        logging, audit, monitoring, tracing, checks, discovery, gates, maxLearners, unsafeNoSync, warmUpNanos,
-        healing, backup, pendingFlags);
+        logging, audit, monitoring, tracing, checks, discovery, gates, maxLearners, unsafeNoSync, healing,
+        backup, pendingFlags);
   }
 
   /// Sockets: where we listen, and what we tell others.

@@ -47,7 +47,6 @@ public final class Logs {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
     context.setMaxCallerDataDepth(32);
-    context.addTurboFilter(new ThrowAwayFilter());
     StandardStream stderr = new StandardStream(FileDescriptor.err);
     List<WritableByteChannel> outputs = List.of(stderr);
     String noJournal = null;

@@ -12,7 +12,6 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.peer.NoLinks;
 import dev.kvorum.member.request.MemoryBudget;
-import dev.kvorum.node.InMemoryNode;
 import dev.kvorum.node.Node;
 import dev.kvorum.node.NodeEnvironment;
 import dev.kvorum.node.NodeSettings;
@@ -44,7 +43,7 @@ class QuarantineTest {
         new NodeEnvironment(
             RealWorld.create(Disks.ofThisMachine(), loops, Failpoints.NONE), new MemoryBudget(1 << 20), loops.workers(),
             new EtcdMetrics(), new NoLinks(), CallTracer.NONE, (_, _) -> {});
-    MemberConfig member = InMemoryNode.fitted(MemberConfig.of("m", directory));
+    MemberConfig member = MemberConfig.of("m", directory);
     try (Node node = Node.start(NodeSettings.of(member), environment, FirstStart.founding(member))) {
       node.whenReady().get(30, TimeUnit.SECONDS);
       List<String> health = call(node, "grpc.health.v1.Health/Watch", true);

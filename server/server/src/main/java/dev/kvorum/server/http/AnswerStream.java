@@ -20,6 +20,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes the response to one request, for as long as the client reads it.
 final class AnswerStream implements HttpStream {
+  private static final int FRAMED_BYTES_MAX = 16 << 10;
+  private static final int CRLF = 0x0d0a;
+
   private final Channel channel;
   private final IdleTimeout stall;
   private final WhenWhole whenWhole;
@@ -40,6 +44,9 @@ final class AnswerStream implements HttpStream {
   private volatile boolean ended;
   /// Writes that the socket has not taken yet.
   private final AtomicInteger unread = new AtomicInteger();
+  /// Takes bytes that have their framing already. Null unless the response is in chunks.
+  private @Nullable ChannelHandlerContext afterChunks;
+
   private @Nullable DirectOutput direct;
   private @Nullable Runnable whenWritable;
 
@@ -97,6 +104,9 @@ final class AnswerStream implements HttpStream {
     if (!headers.containsKey("Content-Length")) {
       if (version.equals(HttpVersion.HTTP_1_1)) {
         headers.put("Transfer-Encoding", "chunked");
+        if (channel.pipeline().get(WebSocketCodec.class) == null) {
+          afterChunks = channel.pipeline().context(HttpServerCodec.class);
+        }
       } else {
         beLast(); // closing the connection marks the end of the response
       }
@@ -133,6 +143,8 @@ final class AnswerStream implements HttpStream {
     writeRestOfDirect();
     if (piece.readableBytes() > LargePiece.PART_BYTES) {
       LargePiece.write(channel, piece, headers.containsKey("Transfer-Encoding"), this::watch);
+    } else if (piece.isReadable() && piece.readableBytes() <= FRAMED_BYTES_MAX && afterChunks != null) {
+      watch(afterChunks.write(framed(piece)));
     } else if (piece.isReadable()) {
       watch(channel.write(new DefaultHttpContent(piece)));
     } else {
@@ -140,20 +152,29 @@ final class AnswerStream implements HttpStream {
     }
   }
 
+  /// Netty's codec would make three writes of a chunk.
+  private ByteBuf framed(ByteBuf piece) {
+    String size = Integer.toHexString(piece.readableBytes());
+    ByteBuf chunk = channel.alloc().ioBuffer(size.length() + piece.readableBytes() + 2 * Short.BYTES);
+    chunk.writeCharSequence(size, StandardCharsets.US_ASCII);
+    chunk.writeShort(CRLF).writeBytes(piece).writeShort(CRLF);
+    piece.release();
+    return chunk;
+  }
+
   /// Only for chunks, and only if no handler such as TLS stands between the HTTP layer and the socket.
   @Override
   public @Nullable DirectOutput direct() {
-    ChannelHandlerContext afterChunks = channel.pipeline().context(HttpServerCodec.class);
+    ChannelHandlerContext codec = afterChunks;
     if (direct == null
         && !headOnly
-        && afterChunks != null
-        && headers.containsKey("Transfer-Encoding")
+        && codec != null
         && channel.pipeline().first() instanceof HeaderCharge
         && channel.unsafe() instanceof AbstractNioChannel.NioUnsafe nio
         && nio.ch() instanceof SocketChannel socket) {
       Consumer<ByteBuf> writeFramed =
           bytes -> {
-            watch(afterChunks.write(bytes));
+            watch(codec.write(bytes));
             flush();
           };
       direct = new DirectOutput(socket, channel.eventLoop(), () -> !ended && unread.get() == 0, writeFramed);

@@ -41,7 +41,7 @@ public record HttpQuery(
     return new HttpQuery(
         request.method().name(),
         QueryStringDecoder.decodeComponent(path.replace("+", "%2B")),
-        parameters(query),
+        query.isEmpty() ? Map.of() : parameters(query),
         request.headers(),
         astray ? clean + target.substring(path.length()) : null,
         home);
@@ -79,6 +79,9 @@ public record HttpQuery(
 
   /// Without empty parts, `.` and `..`, as Go's servers want paths.
   private static String clean(String path) {
+    if (path.startsWith("/") && !path.contains("//") && !path.contains("/.")) {
+      return path;
+    }
     Deque<String> parts = new ArrayDeque<>();
     for (String part : path.split("/")) {
       if (part.equals("..")) {

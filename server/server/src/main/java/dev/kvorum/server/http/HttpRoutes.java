@@ -85,11 +85,9 @@ public final class HttpRoutes implements HttpHandler {
       return HttpAnswer.methodNotAllowed("GET");
     }
     String json =
-        "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\",\"storage\":\"%s\"}"
-            .formatted(
-                member.config().serverVersion(),
-                orElse(member.clusterVersion(), "not_decided"),
-                orElse(member.storageVersion(), "unknown"));
+        "{\"etcdserver\":\"" + member.config().serverVersion()
+            + "\",\"etcdcluster\":\"" + orElse(member.clusterVersion(), "not_decided")
+            + "\",\"storage\":\"" + orElse(member.storageVersion(), "unknown") + "\"}";
     return HttpAnswer.of(200, "application/json", json);
   }
 

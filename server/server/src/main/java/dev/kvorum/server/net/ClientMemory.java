@@ -3,6 +3,7 @@ package dev.kvorum.server.net;
 import dev.kvorum.member.request.MemoryBudget;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.OpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.MultithreadEventExecutorGroup;
@@ -21,6 +22,9 @@ public final class ClientMemory {
   private static final long PLAIN_BYTES = 4 * 1024;
 
   private static final long TLS_BYTES = 8 * 1024;
+
+  /// Half of it lies outside the heap.
+  private static final long NATIVE_TLS_BYTES = 16 * 1024;
 
   private static final AttributeKey<OfLoop> OF_LOOP = AttributeKey.valueOf(ClientMemory.class, "loop");
 
@@ -70,7 +74,7 @@ public final class ClientMemory {
     if (tls instanceof MemoryHolder records) {
       ConnectionMemory.add(connection, records);
     }
-    long bytes = tls == null ? PLAIN_BYTES : TLS_BYTES;
+    long bytes = tls == null ? PLAIN_BYTES : tls.engine() instanceof OpenSslEngine ? NATIVE_TLS_BYTES : TLS_BYTES;
     memory.countConnection(bytes);
     loop.add(measured);
     connection

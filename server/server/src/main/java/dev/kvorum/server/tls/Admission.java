@@ -2,14 +2,11 @@ package dev.kvorum.server.tls;
 
 import dev.kvorum.api.tls.RefusedCertificate;
 import dev.kvorum.api.tls.SubjectNames;
-import dev.kvorum.server.net.Connections;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -20,14 +17,16 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /// Takes one connection through a [TlsEntrance]. It runs on the connection's loop, except for slow work.
 ///
-/// It allocates nothing before the first byte. It then runs the handshake and checks the client. Data that arrives
-/// meanwhile is buffered for the next handler.
+/// It allocates nothing before the first byte. It then runs the handshake, in steps on a thread of [Handshakes], and
+/// checks the client. Data that arrives meanwhile is buffered for the next handler.
 final class Admission extends ChannelInboundHandlerAdapter {
   /// With which each handshake begins.
   private static final byte HANDSHAKE_RECORD = 22;
@@ -36,23 +35,39 @@ final class Admission extends ChannelInboundHandlerAdapter {
   private static final String NO_TLS =
       "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
 
+  /// With TLS 1.3, a client sends data while a step still checks its certificate. Reading stops at this size.
+  private static final int EARLY_BYTES_MAX = 16 << 10;
+
   private final TlsEntrance entrance;
   private final Channel connection;
   private final Runnable serve;
   private final HandshakeDeadline deadline;
   private final List<Object> kept = new ArrayList<>();
-  private @Nullable SslHandler handshake;
+  /// What has arrived during the handshake, and no step has taken yet.
+  private ByteBuf unread = Unpooled.EMPTY_BUFFER;
+  /// Null before the first byte of a handshake, and after its end.
+  private @Nullable Executor thread;
+  /// Null until the first step has made it. A running step owns it.
+  private @Nullable ServerHandshake handshake;
   private Runnable closed = () -> {};
   private String serverName = "";
   private boolean begun;
-  private volatile boolean shaken;
+  private boolean isStepRunning;
   private boolean over;
+
+  /// @param rest the input that the step has not used
+  private record Step(ByteBuf rest, ByteBuf output, @Nullable Throwable failure) {}
 
   Admission(TlsEntrance entrance, Channel connection, Runnable serve) {
     this.entrance = entrance;
     this.connection = connection;
     this.serve = serve;
     this.deadline = new HandshakeDeadline(connection.eventLoop(), () -> refuse(new IOException("tls: i/o timeout")));
+  }
+
+  /// The bytes that wait for the handshake's next step.
+  int unreadBytes() {
+    return unread.readableBytes();
   }
 
   @Override
@@ -66,25 +81,40 @@ final class Admission extends ChannelInboundHandlerAdapter {
       ReferenceCountUtil.release(message);
       return;
     }
-    kept.add(message);
     if (!begun && message instanceof ByteBuf bytes && bytes.isReadable()) {
       begun = true;
-      if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE_RECORD) {
-        serverName = ClientHello.serverName(bytes);
-        connection.config().setAutoRead(false);
-        closed = entrance.handshakes().opened(connection);
-        Executor thread = deadline.excluding(entrance.handshakes().next());
-        thread.execute(() -> prepare(thread));
-      } else if (entrance.options().plainToo()) {
-        letIn(context);
-      } else {
-        refusePlain(bytes);
+      if (bytes.getByte(bytes.readerIndex()) != HANDSHAKE_RECORD) {
+        kept.add(message);
+        servePlain(context, bytes);
+        return;
       }
+      serverName = ClientHello.serverName(bytes);
+      closed = entrance.handshakes().opened(connection);
+      thread = entrance.handshakes().next();
+    }
+    if (thread != null && message instanceof ByteBuf bytes) {
+      unread = joined(unread, bytes);
+      bytes.release();
+      startStep(context);
+    } else {
+      kept.add(message);
     }
   }
 
-  /// Helps users that type `http` for `https`. A gRPC client could not read the response.
-  private void refusePlain(ByteBuf said) {
+  /// A copy in the heap, which needs no release.
+  private static ByteBuf joined(ByteBuf first, ByteBuf second) {
+    return Unpooled.wrappedBuffer(new byte[first.readableBytes() + second.readableBytes()])
+        .clear()
+        .writeBytes(first)
+        .writeBytes(second);
+  }
+
+  /// The response helps users that type `http` for `https`. A gRPC client could not read it.
+  private void servePlain(ChannelHandlerContext context, ByteBuf said) {
+    if (entrance.options().plainToo()) {
+      letIn(context);
+      return;
+    }
     String begin = said.toString(StandardCharsets.US_ASCII);
     if (begin.matches("(?s)(GET|HEAD|POST|PUT|DELETE|OPTIONS) .*")) {
       connection.writeAndFlush(Unpooled.copiedBuffer(NO_TLS, StandardCharsets.US_ASCII));
@@ -94,61 +124,75 @@ final class Admission extends ChannelInboundHandlerAdapter {
 
   // ---- The handshake ----
 
+  private void startStep(ChannelHandlerContext context) {
+    if (isStepRunning) {
+      connection.config().setAutoRead(unread.readableBytes() < EARLY_BYTES_MAX);
+      return;
+    }
+    ByteBuf input = unread;
+    unread = Unpooled.EMPTY_BUFFER;
+    isStepRunning = true;
+    deadline.waitForServer();
+    Objects.requireNonNull(thread).execute(() -> runStep(context, input));
+  }
+
   /// On a thread of [Handshakes].
-  private void prepare(Executor thread) {
-    if (!connection.isActive()) {
-      return;
-    }
+  private void runStep(ChannelHandlerContext context, ByteBuf input) {
+    ByteBuf output = Unpooled.EMPTY_BUFFER;
+    Throwable failure = null;
     try {
-      SslHandler prepared = entrance.handler(connection, step -> runStep(thread, step));
-      connection.eventLoop().execute(() -> shake(prepared));
-    } catch (IOException | RuntimeException e) {
-      connection.eventLoop().execute(() -> refuse(e));
+      if (connection.isActive()) {
+        output = connection.alloc().directBuffer(ServerHandshake.OUTPUT_BYTES);
+        handshake = handshake == null ? entrance.newHandshake(connection) : handshake;
+        handshake.advance(input, output);
+      }
+    } catch (IOException | RuntimeException | OutOfMemoryError e) { // direct memory has a limit of its own
+      failure = e;
     }
+    Step step = new Step(input, output, failure);
+    connection.eventLoop().execute(() -> endStep(context, step));
   }
 
-  /// The JDK has no steps to run after the handshake, unless the client begins another. Go refuses that renegotiation,
-  /// which costs the server more than the client.
-  private void runStep(Executor thread, Runnable step) {
-    if (shaken) {
-      connection.eventLoop().execute(() -> Connections.cut(connection));
-    } else {
-      thread.execute(step);
-    }
-  }
-
-  private void shake(SslHandler prepared) {
-    if (over) {
+  private void endStep(ChannelHandlerContext context, Step step) {
+    isStepRunning = false;
+    connection.writeAndFlush(step.output());
+    if (over || handshake == null || step.failure() != null) {
+      refuse(Objects.requireNonNullElseGet(step.failure(), ClosedChannelException::new));
+      releaseEngine();
       return;
     }
-    handshake = prepared;
-    prepared.setHandshakeTimeoutMillis(0); // the deadline is already running
-    connection.pipeline().addFirst(prepared);
-    List<Object> heard = List.copyOf(kept);
-    kept.clear();
-    heard.forEach(connection.pipeline()::fireChannelRead);
-    connection.pipeline().fireChannelReadComplete();
+    deadline.waitForClient();
     connection.config().setAutoRead(true);
+    boolean hasArrived = unread.isReadable();
+    unread = joined(step.rest(), unread);
+    if (handshake.isComplete()) {
+      secure(context, handshake.engine());
+    } else if (hasArrived) {
+      startStep(context);
+    }
   }
 
-  @Override
-  public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event instanceof SslHandshakeCompletionEvent done) {
-      if (done.isSuccess()) {
-        shaken = true;
-        identify(context);
-      } else {
-        refuse(done.cause());
-      }
-    } else {
-      context.fireUserEventTriggered(event);
+  /// Gives the engine to Netty's handler, which releases it.
+  private void secure(ChannelHandlerContext context, SSLEngine engine) {
+    thread = null;
+    handshake = null;
+    connection.pipeline().addFirst(new MeasuredSslHandler(engine, connection));
+    identify(context, certificateOf(engine));
+    if (unread.isReadable()) {
+      connection.pipeline().fireChannelRead(unread).fireChannelReadComplete();
+    }
+  }
+
+  private void releaseEngine() {
+    if (!isStepRunning && handshake != null) {
+      ReferenceCountUtil.release(handshake.engine());
+      handshake = null;
     }
   }
 
   // ---- The client's identity ----
 
-  private void identify(ChannelHandlerContext context) {
-    X509Certificate shown = certificate();
+  private void identify(ChannelHandlerContext context, @Nullable X509Certificate shown) {
     if (shown == null) {
       letIn(context);
       return;
@@ -160,12 +204,12 @@ final class Admission extends ChannelInboundHandlerAdapter {
     if (entrance.options().signsIn()) {
       ClientCertificate.note(connection, shown);
     }
-    if (!(connection.remoteAddress() instanceof InetSocketAddress from)) {
+    if (!entrance.options().atHome() || !(connection.remoteAddress() instanceof InetSocketAddress from)) {
       letIn(context); // a unix socket has no address to check
       return;
     }
     ClientAddress address = new ClientAddress(SubjectNames.of(shown), from.getAddress().getHostAddress());
-    if (!entrance.options().atHome() || address.isNamed()) {
+    if (address.isNamed()) {
       letIn(context);
       return;
     }
@@ -183,9 +227,9 @@ final class Admission extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private @Nullable X509Certificate certificate() {
+  private static @Nullable X509Certificate certificateOf(SSLEngine engine) {
     try {
-      return handshake == null ? null : (X509Certificate) handshake.engine().getSession().getPeerCertificates()[0];
+      return (X509Certificate) engine.getSession().getPeerCertificates()[0];
     } catch (SSLPeerUnverifiedException nobodyAsked) {
       return null;
     }
@@ -220,6 +264,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
     over = true;
     deadline.stop();
     closed.run();
+    releaseEngine();
   }
 
   @Override

@@ -24,7 +24,9 @@ final class ClientHello {
       hello.skipBytes(hello.readUnsignedByte()); // compression methods
       hello.skipBytes(2); // length of the extensions
       while (hello.readUnsignedShort() != SERVER_NAME) {
-        hello.skipBytes(hello.readUnsignedShort());
+        if (!hello.skipBytes(hello.readUnsignedShort()).isReadable()) {
+          return "";
+        }
       }
       hello.skipBytes(2 + 2 + 1); // length of the extension, length of the list, type of the name
       return hello.readSlice(Math.min(hello.readUnsignedShort(), NAME_BYTES_MAX)).toString(StandardCharsets.US_ASCII);

@@ -3,11 +3,9 @@ package dev.kvorum.server.tls;
 import dev.kvorum.api.tls.Authorities;
 import dev.kvorum.api.tls.Identity;
 import dev.kvorum.api.tls.ServerName;
-import dev.kvorum.api.tls.ShownIdentity;
 import dev.kvorum.api.tls.Verifier;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
@@ -109,16 +107,8 @@ public final class ClientTls {
 
   /// @param trusted null to accept any certificate, as self-signed members need
   private SslContext make(@Nullable Identity shown, @Nullable Authorities trusted) throws IOException {
-    ProcessTls.beforeHandshakes();
     Verifier.Rule rule = trusted == null ? (chain, host) -> {} : (chain, host) -> check(chain, host, trusted);
-    SslContextBuilder context =
-        protocols.applyTo(SslContextBuilder.forClient())
-            .endpointIdentificationAlgorithm(null)
-            .trustManager(new Verifier(rule));
-    if (shown != null) {
-      context.keyManager(new ShownIdentity(shown));
-    }
-    return context.build();
+    return protocols.forClient(shown, new Verifier(rule));
   }
 
   private void check(List<X509Certificate> chain, @Nullable String host, Authorities trusted)

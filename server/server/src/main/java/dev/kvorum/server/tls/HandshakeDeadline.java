@@ -2,7 +2,6 @@ package dev.kvorum.server.tls;
 
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +19,6 @@ final class HandshakeDeadline {
   private final Runnable onTimeout;
   private long clientNanosLeft;
   private long clientSinceNanos;
-  private int runningSteps;
   /// Null before the start and after the end.
   private @Nullable Future<?> timer;
 
@@ -42,35 +40,13 @@ final class HandshakeDeadline {
     }
   }
 
-  /// Returns an executor that runs the server's steps on `threads`, and stops the client's time meanwhile.
-  Executor excluding(Executor threads) {
-    return step -> {
-      loop.execute(this::stepStarted); // Netty also submits steps from within a step
-      threads.execute(
-          () -> {
-            try {
-              step.run();
-            } finally {
-              loop.execute(this::stepEnded);
-            }
-          });
-    };
+  /// Stops the client's time for a step of the server.
+  void waitForServer() {
+    clientNanosLeft -= loop.ticker().nanoTime() - clientSinceNanos;
+    setTimer(STEP_NANOS);
   }
 
-  private void stepStarted() {
-    if (runningSteps++ == 0 && timer != null) {
-      clientNanosLeft -= loop.ticker().nanoTime() - clientSinceNanos;
-      setTimer(STEP_NANOS);
-    }
-  }
-
-  private void stepEnded() {
-    if (--runningSteps == 0 && timer != null) {
-      waitForClient();
-    }
-  }
-
-  private void waitForClient() {
+  void waitForClient() {
     clientSinceNanos = loop.ticker().nanoTime();
     setTimer(clientNanosLeft);
   }

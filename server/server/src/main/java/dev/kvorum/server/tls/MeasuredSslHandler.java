@@ -1,40 +1,24 @@
 package dev.kvorum.server.tls;
 
+import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.net.MemoryHolder;
-import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
-import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
 
 /// Netty's TLS handler, which also reports and limits the buffer of records that it has not decrypted yet.
-///
-/// With TLS 1.3, a client sends data while the server still checks its certificate on another thread. Netty would read
-/// and buffer all of it. This handler stops reading instead, and [Admission] resumes after the handshake.
+/// It takes over an engine whose handshake is complete.
 final class MeasuredSslHandler extends SslHandler implements MemoryHolder {
-  /// More than any record, so the handshake needs no further input to go on.
-  private static final int EARLY_BYTES_MAX = 32 << 10;
+  /// A whole batch of HTTP/2 frames is encrypted into one buffer, and not into one for each record.
+  private static final int WRAP_BYTES = 128 << 10;
 
-  MeasuredSslHandler(SSLEngine engine, Executor handshakeSteps) {
-    super(engine, handshakeSteps);
-  }
-
-  @Override
-  public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
-    super.channelRead(context, message);
-    if (isFull()) {
-      context.channel().config().setAutoRead(false);
-    }
-  }
-
-  @Override
-  public void channelReadComplete(ChannelHandlerContext context) throws Exception {
-    if (!isFull()) {
-      super.channelReadComplete(context); // during a handshake, it always asks for another read
-    }
-  }
-
-  private boolean isFull() {
-    return !handshakeFuture().isDone() && actualReadableBytes() > EARLY_BYTES_MAX;
+  /// An engine has no further steps to run, unless the client begins another handshake. Go refuses that renegotiation,
+  /// which costs the server more than the client.
+  MeasuredSslHandler(SSLEngine engine, Channel connection) {
+    super(engine, step -> connection.eventLoop().execute(() -> Connections.cut(connection)));
+    setHandshakeTimeoutMillis(0);
+    setWrapDataSize(WRAP_BYTES);
+    setCumulator(MERGE_CUMULATOR); // a composite would hold more than its capacity tells
   }
 
   @Override

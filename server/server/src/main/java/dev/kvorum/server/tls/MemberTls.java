@@ -45,21 +45,9 @@ public final class MemberTls {
     List<GoUrl> clients = Stream.of(listeners.client(), listeners.clientHttp()).flatMap(List::stream).toList();
     boolean used = Stream.concat(clients.stream(), listeners.metrics().stream()).anyMatch(GoUrl::isSecure);
     this.ofClients = files("client", config.security().client(), clients, used);
-  }
-
-  /// The TLS of a throw-away member, which uses `identity` on all its secure ports.
-  public MemberTls(ServerConfig config, Handshakes handshakes, ThrowAwayIdentity identity) throws IOException {
-    this.config = config;
-    this.handshakes = handshakes;
-    this.protocols = Protocols.of(config.security());
-    this.ofPeers = identity.files();
-    this.ofClients = ofPeers;
-  }
-
-  /// A new identity whose key is of the same kind as this member's; null if this member has no key.
-  public @Nullable ThrowAwayIdentity newThrowAwayIdentity() throws IOException {
-    TlsFiles files = ofClients == null ? ofPeers : ofClients;
-    return files == null ? null : new ThrowAwayIdentity(files.shown().get().key());
+    if (ofPeers != null || ofClients != null) {
+      handshakes.next().execute(protocols::announce); // loading the library need not delay the start
+    }
   }
 
   /// @param kind `peer` or `client`

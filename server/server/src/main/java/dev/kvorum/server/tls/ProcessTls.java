@@ -2,8 +2,8 @@ package dev.kvorum.server.tls;
 
 import dev.kvorum.api.tls.CertificateParser;
 
-/// The process-wide settings with which the JDK's TLS accepts what Go's accepts. A server that is embedded in another
-/// application does not apply them.
+/// The process-wide settings of TLS: whether it is native, and those with which the JDK's TLS accepts what Go's
+/// accepts. A server that is embedded in another application does not apply the latter.
 public final class ProcessTls {
   private static volatile boolean ownsProcess;
 
@@ -16,6 +16,12 @@ public final class ProcessTls {
     // The JDK then answers a renegotiation with an alert, as Go does. Otherwise Admission closes the connection.
     System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
     ownsProcess = true;
+  }
+
+  /// Whether native libraries are to be used for TLS and other cryptography. The launcher decides that, and tells the
+  /// JVM where they are.
+  public static boolean isNative() {
+    return Boolean.getBoolean("kvorum.tls.native");
   }
 
   /// Applies the settings that would slow the start of a server without TLS.

@@ -2,15 +2,12 @@ package dev.kvorum.server.tls;
 
 import dev.kvorum.api.tls.Authorities;
 import dev.kvorum.api.tls.Identity;
-import dev.kvorum.api.tls.ShownIdentity;
 import dev.kvorum.api.tls.Verifier;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
-import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -44,15 +41,9 @@ final class ServerTls {
 
   private SslContext make(Identity shown, @Nullable Authorities trusted, @Nullable RevokedSerials revoked)
       throws IOException {
-    ProcessTls.beforeHandshakes();
-    SslContextBuilder context =
-        protocols.applyTo(SslContextBuilder.forServer(new ShownIdentity(shown))).applicationProtocolConfig(alpn());
-    if (trusted != null) {
-      context.clientAuth(ClientAuth.REQUIRE)
-          .trustManager(
-              new Verifier((chain, host) -> check(chain, trusted, revoked), trusted.certificates()));
-    }
-    return context.build();
+    Verifier verifier =
+        trusted == null ? null : new Verifier((chain, host) -> check(chain, trusted, revoked), trusted.certificates());
+    return protocols.forServer(shown, verifier, alpn());
   }
 
   private void check(List<X509Certificate> chain, Authorities trusted, @Nullable RevokedSerials revoked)

@@ -5,10 +5,8 @@ import dev.kvorum.api.tls.TlsFailure;
 import dev.kvorum.server.net.Entrance;
 import dev.kvorum.server.net.RemoteAddress;
 import io.netty.channel.Channel;
-import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
-import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -47,9 +45,9 @@ final class TlsEntrance implements Entrance {
     return options;
   }
 
-  /// For the next handshake, whose steps `thread` runs; may read files.
-  SslHandler handler(Channel connection, Executor thread) throws IOException {
-    return new MeasuredSslHandler(tls.current().newEngine(connection.alloc()), thread);
+  /// May read files.
+  ServerHandshake newHandshake(Channel connection) throws IOException {
+    return new ServerHandshake(tls.current().newEngine(connection.alloc()));
   }
 
   /// Logs a rejected connection with the reason.

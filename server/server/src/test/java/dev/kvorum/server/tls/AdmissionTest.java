@@ -148,10 +148,10 @@ class AdmissionTest {
               });
       Thread.ofPlatform().start(upload);
       Channel accepted = firstAccepted.join();
-      MeasuredSslHandler tls = accepted.pipeline().get(MeasuredSslHandler.class);
+      Admission admission = accepted.pipeline().get(Admission.class);
       TestServer.await("the server stops reading", () -> !accepted.config().isAutoRead() || upload.isDone());
 
-      assertThat(accepted.eventLoop().submit(tls::waitingBytes).get()).isLessThan(256 << 10);
+      assertThat(accepted.eventLoop().submit(admission::unreadBytes).get()).isLessThan(256 << 10);
 
       otherHandshakes.complete(null);
       upload.get(20, TimeUnit.SECONDS);

@@ -7,10 +7,8 @@ import dev.kvorum.server.tls.TlsEntrance.Options;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,14 +53,12 @@ class BusyHandshakesTest {
   @Test
   void theClientsTenSecondsAddUpAroundTheServersSteps() {
     connection.freezeTime();
-    List<Runnable> steps = new ArrayList<>();
     HandshakeDeadline deadline = new HandshakeDeadline(connection.eventLoop(), connection::close);
-    Executor threads = deadline.excluding(steps::add);
     deadline.start();
     assertThat(isOpenAfter(6)).isTrue();
-    threads.execute(() -> {});
+    deadline.waitForServer();
     assertThat(isOpenAfter(20)).isTrue();
-    steps.getFirst().run();
+    deadline.waitForClient();
     assertThat(isOpenAfter(3)).isTrue();
     assertThat(isOpenAfter(1)).isFalse();
   }

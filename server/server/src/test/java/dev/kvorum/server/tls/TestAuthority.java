@@ -78,6 +78,12 @@ public final class TestAuthority {
     return sign(commonName, List.of(hosts), from, until, newKeys(), false);
   }
 
+  /// For other keys than the usual ones, which are ECDSA's with P-256.
+  public Issued issue(KeyPair keys, String commonName, String... hosts) {
+    Instant now = Instant.now();
+    return sign(commonName, List.of(hosts), now.minusSeconds(60), now.plus(Duration.ofDays(1)), keys, false);
+  }
+
   /// A revocation list in DER.
   public byte[] revoke(Issued... issued) throws GeneralSecurityException {
     List<Der> entries = new ArrayList<>();

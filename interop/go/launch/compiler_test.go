@@ -1,0 +1,50 @@
+package launch
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"kvorum.dev/interop/harness"
+)
+
+func TestTheCompilerFollowsTheMachineUnlessTheUserSelectsOne(t *testing.T) {
+	for _, c := range []struct{ memory, processors, option, choice, level string }{
+		{"2g", "2", "", "", "4"},
+		{"2g", "1", "", "", "1"},
+		{"383m", "8", "", "", "1"},
+		{"2g", "1", "", "c2", "4"},
+		{"2g", "8", "", "c1", "1"},
+		{"2g", "1", "-Dkvorum.tls.native=false", "", "4"}, // the JDK's TLS needs C2
+	} {
+		options := "KVORUM_JAVA_OPTS=-XX:ActiveProcessorCount=" + c.processors + " " + c.option
+		env := []string{"KVORUM_MEMORY=" + c.memory, "KVORUM_COMPILER=" + c.choice, options + " -XX:+PrintFlagsFinal -version"}
+		o := harness.Run(patience, "", env, harness.Subject())
+		level := regexp.MustCompile(`TieredStopAtLevel += (\d)`).FindStringSubmatch(o.Stdout + o.Stderr)
+		if o.Status != 0 || level == nil || level[1] != c.level {
+			t.Errorf("%v: status %d, %v", c, o.Status, level)
+		}
+	}
+	o := harness.Run(patience, "", []string{"KVORUM_COMPILER=fast"}, harness.Subject(), "--help")
+	if o.Status != 1 || !strings.Contains(o.Stderr, "KVORUM_COMPILER takes c1 or c2, not fast") {
+		t.Errorf("status %d\n%s", o.Status, o.Stderr)
+	}
+}
+
+func TestTheLogNamesTheTlsLibrary(t *testing.T) {
+	for option, library := range map[string]string{
+		"-Djava.io.tmpdir=/nowhere":    "BoringSSL", // it is not unpacked
+		"-Djava.library.path=/nowhere": "JDK",
+		"-Djdk.tls.namedGroups=x25519": "JDK",
+	} {
+		m := harness.NewMember(t, "ours", harness.Subject())
+		m.Env = append(os.Environ(), "KVORUM_JAVA_OPTS="+option)
+		m.Flags = []string{"--peer-auto-tls", "--warm-up-timeout=10m"} // the second has no effect, and is accepted
+		m.Start(t)
+		if err := m.Process().AwaitLog(`"library":"`+library+`"`, patience); err != nil {
+			t.Errorf("with %s: %v\n%s", option, err, m.LogTail(20))
+		}
+		m.Kill()
+	}
+}

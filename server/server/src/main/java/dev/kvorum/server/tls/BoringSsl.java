@@ -1,0 +1,93 @@
+package dev.kvorum.server.tls;
+
+import dev.kvorum.api.tls.Identity;
+import dev.kvorum.api.tls.ShownIdentity;
+import dev.kvorum.api.tls.Verifier;
+import dev.kvorum.env.Linux;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
+import io.netty.handler.ssl.OpenSslCertificateException;
+import io.netty.handler.ssl.OpenSslContext;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
+import io.netty.util.internal.PlatformDependent;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import javax.net.ssl.KeyManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/// TLS by BoringSSL, through Netty's `tcnative`. The JDK's TLS is fast only after the optimizing compiler has worked on
+/// it, which takes a cold member seconds and never happens in a small one.
+final class BoringSsl {
+  /// What Go accepts as a peer's signature, by the numbers of RFC 8446, section 4.2.3. BoringSSL's default lacks ECDSA
+  /// with P-521, which `--auto-tls` uses, and Ed25519.
+  private static final short[] SIGNATURES = {
+    0x0804, 0x0403, 0x0807, 0x0805, 0x0806, 0x0401, 0x0501, 0x0601, 0x0503, 0x0603, 0x0201, 0x0203
+  };
+
+  /// Sets those. `tcnative` contains this function of BoringSSL's API, but has no binding for it.
+  private static final String SET_SIGNATURES = "SSL_CTX_set_verify_algorithm_prefs";
+
+  /// The result of a verification for which BoringSSL sends the alert "bad certificate", as Go does.
+  private static final int X509_V_ERR_CERT_REJECTED = 28;
+
+  private static final Verifier UNUSED =
+      new Verifier(
+          (chain, host) -> {
+            throw new CertificateException("no certificate was requested");
+          });
+
+  private static @Nullable BoringSsl loaded;
+
+  private final Linux.ArrayFunction setSignatures;
+
+  private BoringSsl(Linux.ArrayFunction setSignatures) {
+    this.setSignatures = setSignatures;
+  }
+
+  /// Loads the library from the directory in `java.library.path`, unless it is loaded.
+  ///
+  /// @throws IOException with the reason why it cannot be used
+  static synchronized BoringSsl load() throws IOException {
+    if (!ProcessTls.isNative()) {
+      throw new IOException("native TLS is off");
+    }
+    if (loaded == null) {
+      Linux linux = Linux.find().orElseThrow(() -> new IOException("native TLS needs Linux on amd64 or arm64"));
+      if (!OpenSsl.isAvailable()) {
+        throw new IOException(String.valueOf(OpenSsl.unavailabilityCause()));
+      }
+      String name = System.mapLibraryName("netty_tcnative_linux_" + PlatformDependent.normalizedArch());
+      Path file = Path.of(System.getProperty("java.library.path"), name);
+      loaded = new BoringSsl(linux.findFunction(file, SET_SIGNATURES));
+    }
+    return loaded;
+  }
+
+  /// @param verifier null for a server that asks for no certificate
+  @SuppressWarnings("deprecation") // there is no other way to the pointer
+  SslContext build(SslContextBuilder builder, @Nullable Identity shown, @Nullable Verifier verifier)
+      throws IOException {
+    if (shown != null) {
+      KeyManagerFactory keys = new KeyManagerFactoryWrapper(ShownIdentity.ofAnyType(shown));
+      builder.keyManager(new OpenSslCachingX509KeyManagerFactory(keys)); // or each handshake would parse the key
+    }
+    // Without a trust manager, Netty would load the system's trust store.
+    builder.trustManager((verifier == null ? UNUSED : verifier).refusingWith(BoringSsl::badCertificate));
+    OpenSslContext context = (OpenSslContext) builder.sslProvider(SslProvider.OPENSSL).build();
+    if (setSignatures.call(context.sslCtxPointer(), SIGNATURES) != 1) {
+      throw new IOException("tls: BoringSSL refuses the signature algorithms");
+    }
+    // As in Go, sessions are resumed from tickets, which take no memory here.
+    context.sessionContext().setSessionCacheEnabled(false);
+    context.sessionContext().setTicketKeys();
+    return context;
+  }
+
+  private static CertificateException badCertificate(CertificateException why) {
+    return new OpenSslCertificateException(why.getMessage(), why, X509_V_ERR_CERT_REJECTED);
+  }
+}
