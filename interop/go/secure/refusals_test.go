@@ -74,11 +74,10 @@ func TestTheLogSaysWhyAnOpenSSLClientRefusedTheHandshake(t *testing.T) {
 	server := newAuthority(t, "ca").issue(t, "server", loopback, nil)
 	m := overTLS(t, "ours", harness.Subject(), "--cert-file="+server.Cert, "--key-file="+server.Key)
 	m.Start(t)
-	for suite, reason := range map[string]string{
-		"TLS_AES_128_GCM_SHA256": "unknown certificate authority", "TLS_CHACHA20_POLY1305_SHA256": "refused the certificate",
-	} {
+	reason := regexp.MustCompile("^remote error: tls: unknown certificate authority")
+	for _, suite := range []string{"TLS_AES_128_GCM_SHA256", "TLS_CHACHA20_POLY1305_SHA256"} {
 		from := len(m.Process().Output())
 		harness.Run(patience, "", nil, "openssl", "s_client", "-verify_return_error", "-ciphersuites", suite, m.Endpoint())
-		harness.Await(t, suite, func() error { return rejection(m, from, regexp.MustCompile("^remote error: tls: .*"+reason)) })
+		harness.Await(t, suite, func() error { return rejection(m, from, reason) })
 	}
 }

@@ -15,12 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Why a handshake failed, in the words of Go, which operators of etcd search for.
 public final class TlsFailure {
-  /// An alert from the other side, as the JDK or BoringSSL reports it. With TLS 1.3, OpenSSL refuses a server's
-  /// certificate in an alert that is not encrypted.
+  /// An alert from the other side, as the JDK or BoringSSL reports it.
   private static final Pattern ALERT =
-      Pattern.compile(
-          "(?:Received fatal alert: |plaintext alert received: Level: \\w+; Alert: "
-              + "|OPENSSL_internal:(?:SSLV3|TLSV1)_ALERT_)(\\w+)");
+      Pattern.compile("(?:Received fatal alert: |OPENSSL_internal:(?:SSLV3|TLSV1)_ALERT_)(\\w+)");
 
   /// What the JDK calls alerts, where more than the underscores differ.
   private static final Map<String, String> ALERTS =
@@ -46,9 +43,6 @@ public final class TlsFailure {
           List.of("No available authentication scheme", "NO_COMMON_SIGNATURE_ALGORITHMS"),
           "tls: client offered only unsupported versions",
           List.of("is not enabled or supported in server context", "UNSUPPORTED_PROTOCOL"),
-          // with ChaCha20, the JDK does not read an alert that is not encrypted
-          "remote error: tls: unencrypted alert; the other side has probably refused the certificate",
-          List.of("AEAD cipher fragment (2)"),
           "tls: first record does not look like a TLS handshake",
           List.of("Unsupported or unrecognized SSL message", "not an SSL/TLS record", "WRONG_VERSION_NUMBER"));
 

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.util.Map;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -18,6 +19,17 @@ final class ServerHandshake {
 
   /// The room for the output of a usual step.
   static final int OUTPUT_BYTES = 24 << 10;
+
+  /// An alert is a record of this type, whose header ends with the length 2. Its last byte is the alert's number.
+  private static final byte ALERT_RECORD = 21;
+
+  private static final int ALERT_BYTES = 7;
+
+  /// RFC 8446, section 6.
+  private static final Map<Integer, String> CERTIFICATE_ALERTS =
+      Map.of(
+          42, "bad_certificate", 43, "unsupported_certificate", 44, "certificate_revoked", 45, "certificate_expired",
+          46, "certificate_unknown", 48, "unknown_ca", 51, "decrypt_error");
 
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
@@ -86,6 +98,7 @@ final class ServerHandshake {
     // BoringSSL reports the end of the handshake only in the call after its last record, which must not take data.
     SSLEngineResult result = engine.unwrap(NOTHING, room(output));
     if (result.getHandshakeStatus() == HandshakeStatus.NEED_UNWRAP && input.isReadable()) {
+      failOnPlainAlert(input);
       result = engine.unwrap(input.nioBuffer(), room(output));
     }
     input.skipBytes(result.bytesConsumed());
@@ -93,6 +106,17 @@ final class ServerHandshake {
       throw new SSLException("application data during the handshake");
     }
     return result;
+  }
+
+  /// With TLS 1.3, OpenSSL refuses a certificate in an alert that is not encrypted, which the engines take for damage.
+  private static void failOnPlainAlert(ByteBuf input) throws SSLException {
+    int at = input.readerIndex();
+    if (input.readableBytes() >= ALERT_BYTES && input.getByte(at) == ALERT_RECORD && input.getShort(at + 3) == 2) {
+      String name = CERTIFICATE_ALERTS.get((int) input.getByte(at + ALERT_BYTES - 1));
+      if (name != null) {
+        throw new SSLException("Received fatal alert: " + name); // as the JDK says it
+      }
+    }
   }
 
   private static ByteBuffer room(ByteBuf output) {
