@@ -4,16 +4,19 @@ import dev.kvorum.api.tls.Identity;
 import dev.kvorum.api.tls.ShownIdentity;
 import dev.kvorum.api.tls.Verifier;
 import dev.kvorum.env.Linux;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
 import io.netty.handler.ssl.OpenSslCertificateException;
 import io.netty.handler.ssl.OpenSslContext;
+import io.netty.handler.ssl.OpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
+import java.lang.invoke.MethodHandles;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import javax.net.ssl.KeyManagerFactory;
@@ -63,8 +66,20 @@ final class BoringSsl {
       String name = System.mapLibraryName("netty_tcnative_linux_" + PlatformDependent.normalizedArch());
       Path file = Path.of(System.getProperty("java.library.path"), name);
       loaded = new BoringSsl(linux.findFunction(file, SET_SIGNATURES));
+      initialize(OpenSslEngine.class, MeasuredSslHandler.class, NioSocketChannel.class);
     }
     return loaded;
+  }
+
+  /// The JVM then compiles their hot methods during the start, and not during the first handshakes.
+  private static void initialize(Class<?>... classes) {
+    try {
+      for (Class<?> each : classes) {
+        MethodHandles.lookup().ensureInitialized(each);
+      }
+    } catch (IllegalAccessException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   /// @param verifier null for a server that asks for no certificate

@@ -5,6 +5,7 @@ import dev.kvorum.server.config.ServerConfig.Tls;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Objects;
 
 /// Restricts which of the clients with a trusted certificate are accepted.
 ///
@@ -16,10 +17,9 @@ record ClientRules(List<String> names, List<String> hosts) {
   }
 
   void check(X509Certificate certificate) throws CertificateException {
-    String name = SubjectNames.commonName(certificate);
-    SubjectNames speaksFor = SubjectNames.of(certificate);
-    boolean known = names.isEmpty() || names.contains(name == null ? "" : name);
-    if (!known || !hosts.isEmpty() && hosts.stream().noneMatch(speaksFor::cover)) {
+    boolean known =
+        names.isEmpty() || names.contains(Objects.requireNonNullElse(SubjectNames.commonName(certificate), ""));
+    if (!known || (!hosts.isEmpty() && hosts.stream().noneMatch(SubjectNames.of(certificate)::cover))) {
       throw new CertificateException("client certificate authentication failed");
     }
   }

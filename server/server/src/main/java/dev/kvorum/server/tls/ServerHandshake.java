@@ -96,10 +96,11 @@ final class ServerHandshake {
   /// An engine wants room for the record's data, although a handshake has none.
   private SSLEngineResult unwrap(ByteBuf input, ByteBuf output) throws SSLException {
     // BoringSSL reports the end of the handshake only in the call after its last record, which must not take data.
-    SSLEngineResult result = engine.unwrap(NOTHING, room(output));
+    ByteBuffer room = room(output);
+    SSLEngineResult result = engine.unwrap(NOTHING, room);
     if (result.getHandshakeStatus() == HandshakeStatus.NEED_UNWRAP && input.isReadable()) {
       failOnPlainAlert(input);
-      result = engine.unwrap(input.nioBuffer(), room(output));
+      result = engine.unwrap(input.nioBuffer(), room);
     }
     input.skipBytes(result.bytesConsumed());
     if (result.bytesProduced() > 0) {
