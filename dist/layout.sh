@@ -52,10 +52,12 @@ compress() {
 }
 
 # Copies the native libraries for TLS into the installation $1, from the directory $2 into which Maven has unpacked
-# them. $3 is the processor, as `uname -m` names it.
+# them. $3 is the processor, as `uname -m` names it. The installation has its jar, and `jdk` is set.
 add_native_libraries() {
   case $3 in
     x86_64) cp "$2"/META-INF/native/*x86_64.so "$1/lib" ;;
     aarch64) cp "$2"/META-INF/native/*aarch_64.so "$1/lib" ;;
+    *) return 0 ;;
   esac
+  "$jdk/bin/java" -cp "$1/lib/kvorum.jar" dev.kvorum.env.linux.KeyUsagePatch "$1"/lib/libnetty_tcnative*
 }

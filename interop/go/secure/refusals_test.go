@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -75,7 +76,8 @@ func TestTheLogSaysWhyAnOpenSSLClientRefusedTheHandshake(t *testing.T) {
 	m := overTLS(t, "ours", harness.Subject(), "--cert-file="+server.Cert, "--key-file="+server.Key)
 	m.Start(t)
 	reason := regexp.MustCompile("^remote error: tls: unknown certificate authority")
-	for _, suite := range []string{"TLS_AES_128_GCM_SHA256", "TLS_CHACHA20_POLY1305_SHA256"} {
+	// Several times, because the end of the connection can overtake the handshake's thread.
+	for _, suite := range slices.Repeat([]string{"TLS_AES_128_GCM_SHA256", "TLS_CHACHA20_POLY1305_SHA256"}, 8) {
 		from := len(m.Process().Output())
 		harness.Run(patience, "", nil, "openssl", "s_client", "-verify_return_error", "-ciphersuites", suite, m.Endpoint())
 		harness.Await(t, suite, func() error { return rejection(m, from, reason) })

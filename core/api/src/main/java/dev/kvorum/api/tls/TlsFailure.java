@@ -41,6 +41,8 @@ public final class TlsFailure {
           List.of("no cipher suites in common", "NO_SHARED_CIPHER"),
           "tls: peer doesn't support any of the certificate's signature algorithms",
           List.of("No available authentication scheme", "NO_COMMON_SIGNATURE_ALGORITHMS"),
+          "tls: no key exchanges supported by both client and server",
+          List.of("NO_SHARED_GROUP"),
           "tls: client offered only unsupported versions",
           List.of("is not enabled or supported in server context", "UNSUPPORTED_PROTOCOL"),
           "tls: first record does not look like a TLS handshake",

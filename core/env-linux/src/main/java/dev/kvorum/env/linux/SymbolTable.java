@@ -22,12 +22,14 @@ final class SymbolTable {
 
   private static final int SECTION_BYTES = 64;
   private static final int TYPE_AT = 4;
+  private static final int ADDRESS_AT = 16;
   private static final int OFFSET_AT = 24;
   private static final int SIZE_AT = 32;
   private static final int LINK_AT = 40;
   private static final int SHT_SYMTAB = 2;
 
   private static final int SYMBOL_BYTES = 24;
+  private static final int SECTION_INDEX_AT = 6;
   private static final int VALUE_AT = 8;
 
   private SymbolTable() {}
@@ -47,6 +49,16 @@ final class SymbolTable {
   }
 
   private static long valueOf(String name, ByteBuffer file) throws IOException {
+    return file.getLong(symbol(name, file) + VALUE_AT);
+  }
+
+  /// Where a function's code begins in the file, which is read as little-endian.
+  static int positionOf(String name, ByteBuffer file) throws IOException {
+    int section = section(file.getChar(symbol(name, file) + SECTION_INDEX_AT), file);
+    return (int) (valueOf(name, file) - file.getLong(section + ADDRESS_AT) + file.getLong(section + OFFSET_AT));
+  }
+
+  private static int symbol(String name, ByteBuffer file) throws IOException {
     byte[] wanted = (name + "\0").getBytes(StandardCharsets.US_ASCII);
     for (int index = 0; index < file.getChar(SECTION_COUNT_AT); index++) {
       int table = section(index, file);
@@ -55,7 +67,7 @@ final class SymbolTable {
         int first = file.getInt(table + OFFSET_AT);
         for (int symbol = first, end = first + file.getInt(table + SIZE_AT); symbol < end; symbol += SYMBOL_BYTES) {
           if (hasAt(names + file.getInt(symbol), wanted, file)) {
-            return file.getLong(symbol + VALUE_AT);
+            return symbol;
           }
         }
       }

@@ -7,6 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 
 /// Takes one connection through a [TlsEntrance]. It runs on the connection's loop, except for slow work.
@@ -49,6 +51,8 @@ final class Admission extends ChannelInboundHandlerAdapter {
   private @Nullable Executor thread;
   /// Null until the first step has made it. A running step owns it.
   private @Nullable ServerHandshake handshake;
+  /// Why the connection has ended during a step.
+  private @Nullable Throwable loss;
   private Runnable closed = () -> {};
   private String serverName = "";
   private boolean begun;
@@ -141,7 +145,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
     ByteBuf output = Unpooled.EMPTY_BUFFER;
     Throwable failure = null;
     try {
-      if (connection.isActive()) {
+      if (handshake != null || connection.isActive()) {
         output = connection.alloc().directBuffer(ServerHandshake.OUTPUT_BYTES);
         handshake = handshake == null ? entrance.newHandshake(connection) : handshake;
         handshake.advance(input, output);
@@ -165,10 +169,12 @@ final class Admission extends ChannelInboundHandlerAdapter {
     connection.config().setAutoRead(true);
     boolean hasArrived = unread.isReadable();
     unread = joined(step.rest(), unread);
-    if (handshake.isComplete()) {
-      secure(context, handshake.engine());
-    } else if (hasArrived) {
+    if (hasArrived && !handshake.isComplete()) {
       startStep(context);
+    } else if (loss != null) {
+      refuse(loss);
+    } else if (handshake.isComplete()) {
+      secure(context, handshake.engine());
     }
   }
 
@@ -180,6 +186,9 @@ final class Admission extends ChannelInboundHandlerAdapter {
     identify(context, certificateOf(engine));
     if (unread.isReadable()) {
       connection.pipeline().fireChannelRead(unread).fireChannelReadComplete();
+    } else if (connection.isActive()) {
+      // BoringSSL has nothing to send now, and Nagle's algorithm holds the client's request until it has an ACK.
+      connection.config().setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_QUICKACK), true);
     }
   }
 
@@ -269,8 +278,17 @@ final class Admission extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    refuse(new ClosedChannelException());
+    lose(new ClosedChannelException());
     context.fireChannelInactive();
+  }
+
+  /// The input of a step may hold the client's alert, which is the better reason.
+  private void lose(Throwable why) {
+    if (!isStepRunning) {
+      refuse(why);
+    } else if (loss == null) {
+      loss = why;
+    }
   }
 
   @Override
@@ -281,6 +299,6 @@ final class Admission extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    refuse(cause);
+    lose(cause);
   }
 }

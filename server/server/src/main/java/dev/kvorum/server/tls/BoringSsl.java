@@ -17,8 +17,10 @@ import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -51,24 +53,31 @@ final class BoringSsl {
     this.setSignatures = setSignatures;
   }
 
-  /// Loads the library from the directory in `java.library.path`, unless it is loaded.
+  /// Loads the library from a directory in `java.library.path`, unless it is loaded.
   ///
   /// @throws IOException with the reason why it cannot be used
   static synchronized BoringSsl load() throws IOException {
     if (!ProcessTls.isNative()) {
-      throw new IOException("native TLS is off");
+      throw new IOException("no native library is installed, or an option of the JVM rules it out");
     }
     if (loaded == null) {
       Linux linux = Linux.find().orElseThrow(() -> new IOException("native TLS needs Linux on amd64 or arm64"));
       if (!OpenSsl.isAvailable()) {
         throw new IOException(String.valueOf(OpenSsl.unavailabilityCause()));
       }
-      String name = System.mapLibraryName("netty_tcnative_linux_" + PlatformDependent.normalizedArch());
-      Path file = Path.of(System.getProperty("java.library.path"), name);
-      loaded = new BoringSsl(linux.findFunction(file, SET_SIGNATURES));
+      loaded = new BoringSsl(linux.findFunction(file(), SET_SIGNATURES));
       initialize(OpenSslEngine.class, MeasuredSslHandler.class, NioSocketChannel.class);
     }
     return loaded;
+  }
+
+  private static Path file() throws IOException {
+    String name = System.mapLibraryName("netty_tcnative_linux_" + PlatformDependent.normalizedArch());
+    return Stream.of(System.getProperty("java.library.path").split(":"))
+        .map(directory -> Path.of(directory, name))
+        .filter(Files::exists)
+        .findFirst()
+        .orElseThrow(() -> new IOException(name + " is not in java.library.path"));
   }
 
   /// The JVM then compiles their hot methods during the start, and not during the first handshakes.

@@ -45,8 +45,9 @@ public final class MemberTls {
     List<GoUrl> clients = Stream.of(listeners.client(), listeners.clientHttp()).flatMap(List::stream).toList();
     boolean used = Stream.concat(clients.stream(), listeners.metrics().stream()).anyMatch(GoUrl::isSecure);
     this.ofClients = files("client", config.security().client(), clients, used);
-    if (ofPeers != null || ofClients != null) {
-      handshakes.next().execute(protocols::announce); // loading the library need not delay the start
+    TlsFiles files = ofClients == null ? ofPeers : ofClients;
+    if (files != null) {
+      handshakes.next().execute(() -> protocols.announce(files.shown().get())); // beside the rest of the start
     }
   }
 

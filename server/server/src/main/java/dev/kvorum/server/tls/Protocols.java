@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /// Which versions of TLS are spoken, and with which ciphers: the JDK's names for what the flags give in Go's. Its
-/// contexts are [BoringSsl]'s if that library can be used and has all these ciphers, and the JDK's otherwise.
+/// contexts are [BoringSsl]'s if that library can be used and has the ciphers and the key, and the JDK's otherwise.
 ///
 /// @param suites the best first
 record Protocols(List<String> versions, List<String> suites) {
@@ -89,11 +89,11 @@ record Protocols(List<String> versions, List<String> suites) {
     }
   }
 
-  /// Logs which library makes the contexts.
-  void announce() {
+  /// Logs which library makes the contexts for this identity.
+  void announce(Identity shown) {
     LoggingEventBuilder line = LOG.atInfo();
     try {
-      boringSsl();
+      boringSsl(shown);
       line = line.addKeyValue("library", "BoringSSL");
     } catch (IOException unusable) {
       line = line.addKeyValue("library", "JDK").addKeyValue("reason", unusable.getMessage());
@@ -122,7 +122,7 @@ record Protocols(List<String> versions, List<String> suites) {
     builder.protocols(versions).ciphers(suites, SupportedCipherSuiteFilter.INSTANCE);
     BoringSsl library;
     try {
-      library = boringSsl();
+      library = boringSsl(shown);
     } catch (IOException announced) {
       return (verifier == null ? builder : builder.trustManager(verifier)).sslProvider(SslProvider.JDK).build();
     }
@@ -130,9 +130,12 @@ record Protocols(List<String> versions, List<String> suites) {
   }
 
   /// @throws IOException with the reason why the JDK's TLS must be used
-  private BoringSsl boringSsl() throws IOException {
+  private BoringSsl boringSsl(@Nullable Identity shown) throws IOException {
     ProcessTls.beforeHandshakes();
     BoringSsl library = BoringSsl.load();
+    if (shown != null && shown.key().getAlgorithm().equals("RSASSA-PSS")) {
+      throw new IOException("BoringSSL lacks RSA-PSS keys");
+    }
     for (String suite : suites) {
       if (!OpenSsl.isCipherSuiteAvailable(suite)) {
         throw new IOException("BoringSSL lacks " + suite);

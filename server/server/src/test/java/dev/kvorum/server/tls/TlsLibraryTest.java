@@ -56,8 +56,8 @@ class TlsLibraryTest {
     KeyPairGenerator generator = KeyPairGenerator.getInstance(kind.startsWith("secp") ? "EC" : kind);
     if (kind.startsWith("secp")) {
       generator.initialize(new ECGenParameterSpec(kind));
-    } else if (kind.equals("RSA")) {
-      generator.initialize(1024);
+    } else if (kind.startsWith("RSA")) {
+      generator.initialize(kind.equals("RSA") ? 1024 : 2048);
     }
     return generator.generateKeyPair();
   }
@@ -130,6 +130,13 @@ class TlsLibraryTest {
     Issued both = authority.issue("member", "etcd1");
     connect(both, both, "TLS1.2", suite);
     assertThat(accepted.get(20, TimeUnit.SECONDS).getSession().getCipherSuite()).isEqualTo(suite);
+  }
+
+  @Test
+  void theJdkServesAKeyThatBoringSslLacks() throws Exception {
+    Issued both = authority.issue(keys("RSASSA-PSS"), "member", "etcd1");
+    connect(both, both, "");
+    assertThat(accepted.get(20, TimeUnit.SECONDS)).isNotInstanceOf(OpenSslEngine.class);
   }
 
   @Test
