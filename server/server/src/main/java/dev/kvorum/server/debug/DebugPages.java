@@ -111,7 +111,7 @@ public final class DebugPages implements HttpHandler {
   }
 
   /// As `jcmd` would.
-  public static String ask(String command) throws JMException {
+  private static String ask(String command) throws JMException {
     Object answer =
         ManagementFactory.getPlatformMBeanServer()
             .invoke(

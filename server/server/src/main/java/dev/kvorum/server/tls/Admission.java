@@ -45,7 +45,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
   private final Runnable serve;
   private final HandshakeDeadline deadline;
   private final List<Object> kept = new ArrayList<>();
-  /// What has arrived during the handshake, and no step has taken yet.
+  /// What has arrived during the handshake, and no step has taken yet. A copy in the heap, which needs no release.
   private ByteBuf unread = Unpooled.EMPTY_BUFFER;
   /// Null before the first byte of a handshake, and after its end.
   private @Nullable Executor thread;
@@ -97,20 +97,12 @@ final class Admission extends ChannelInboundHandlerAdapter {
       thread = entrance.handshakes().next();
     }
     if (thread != null && message instanceof ByteBuf bytes) {
-      unread = joined(unread, bytes);
+      unread = Unpooled.copiedBuffer(unread, bytes);
       bytes.release();
       startStep(context);
     } else {
       kept.add(message);
     }
-  }
-
-  /// A copy in the heap, which needs no release.
-  private static ByteBuf joined(ByteBuf first, ByteBuf second) {
-    return Unpooled.wrappedBuffer(new byte[first.readableBytes() + second.readableBytes()])
-        .clear()
-        .writeBytes(first)
-        .writeBytes(second);
   }
 
   /// The response helps users that type `http` for `https`. A gRPC client could not read it.
@@ -168,7 +160,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
     deadline.waitForClient();
     connection.config().setAutoRead(true);
     boolean hasArrived = unread.isReadable();
-    unread = joined(step.rest(), unread);
+    unread = Unpooled.copiedBuffer(step.rest(), unread);
     if (hasArrived && !handshake.isComplete()) {
       startStep(context);
     } else if (loss != null) {

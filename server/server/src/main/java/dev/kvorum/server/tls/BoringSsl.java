@@ -4,19 +4,16 @@ import dev.kvorum.api.tls.Identity;
 import dev.kvorum.api.tls.ShownIdentity;
 import dev.kvorum.api.tls.Verifier;
 import dev.kvorum.env.Linux;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
 import io.netty.handler.ssl.OpenSslCertificateException;
 import io.netty.handler.ssl.OpenSslContext;
-import io.netty.handler.ssl.OpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
-import java.lang.invoke.MethodHandles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -66,7 +63,6 @@ final class BoringSsl {
         throw new IOException(String.valueOf(OpenSsl.unavailabilityCause()));
       }
       loaded = new BoringSsl(linux.findFunction(file(), SET_SIGNATURES));
-      initialize(OpenSslEngine.class, MeasuredSslHandler.class, NioSocketChannel.class);
     }
     return loaded;
   }
@@ -78,17 +74,6 @@ final class BoringSsl {
         .filter(Files::exists)
         .findFirst()
         .orElseThrow(() -> new IOException(name + " is not in java.library.path"));
-  }
-
-  /// The JVM then compiles their hot methods during the start, and not during the first handshakes.
-  private static void initialize(Class<?>... classes) {
-    try {
-      for (Class<?> each : classes) {
-        MethodHandles.lookup().ensureInitialized(each);
-      }
-    } catch (IllegalAccessException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   /// @param verifier null for a server that asks for no certificate

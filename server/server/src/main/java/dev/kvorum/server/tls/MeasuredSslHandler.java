@@ -6,7 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import javax.net.ssl.SSLEngine;
 
-/// Netty's TLS handler, which also reports and limits the buffer of records that it has not decrypted yet.
+/// Netty's TLS handler, which also reports the buffer of records that it has not decrypted yet.
 /// It takes over an engine whose handshake is complete.
 final class MeasuredSslHandler extends SslHandler implements MemoryHolder {
   /// A whole batch of HTTP/2 frames is encrypted into one buffer, and not into one for each record.
