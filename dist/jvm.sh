@@ -243,14 +243,18 @@ etcdctl_options="$tool_options -XX:TieredStopAtLevel=1 -XX:-AOTRecordTraining -X
 # The library for TLS is in lib. Another Java may have a security policy, which only its own TLS obeys.
 ! has_own_runtime || etcdctl_options="$etcdctl_options -Dkvorum.tls.native=true"
 native_libraries=-Djava.library.path=$home/lib
-# The same for a server, which uses the libraries for all its cryptography. They would ignore these properties.
-native_options=
-for library in "$home"/lib/libnetty_tcnative*; do
+
+# Sets native_options for a server, which uses the libraries for all its cryptography.
+set_native_options() {
+  native_options=
   case ${KVORUM_JAVA_OPTS:-} in
-    *-Djdk.tls.* | *-Djavax.net.* | *-Djava.security.* | *-Dkvorum.tls.native=false*) ;;
-    *) ! has_own_runtime || [ ! -e "$library" ] || native_options=-Dkvorum.tls.native=true ;;
+    *-Djdk.tls.* | *-Djavax.net.* | *-Djava.security.*) return ;; # the libraries would ignore these properties
+    *-Dkvorum.tls.native=false*) return ;;
   esac
-done
+  set -- "$home"/lib/libnetty_tcnative*
+  ! has_own_runtime || [ ! -e "$1" ] || native_options=-Dkvorum.tls.native=true
+}
+
 # SIGHUP, SIGINT, SIGQUIT and SIGTERM kill the process, which a calling shell can tell from an exit status.
 default_signals="-Xrs -XX:+DisableAttachMechanism"
 etcdutl_options="$tool_options $default_signals"

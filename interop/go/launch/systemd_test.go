@@ -66,7 +66,7 @@ WorkingDirectory=/var/lib/etcd'
 printf '%s\n' "$base" Type=notify ExecStart=etcd Environment=ETCD_DATA_DIR=data >/etc/units/etcd.service
 [ -z "$2" ] || cp /opt/kvorum/share/etcd.service /etc/units
 mkdir /etc/units/etcd.service.d
-printf '%s\n' [Service] Restart=no Environment=ETCD_WARM_UP_TIMEOUT=0s "$1" >/etc/units/etcd.service.d/test.conf
+printf '%s\n' [Service] Restart=no "$1" >/etc/units/etcd.service.d/test.conf
 printf '%s\n' "$base" Type=oneshot Environment=ETCDCTL_COMMAND_TIMEOUT=30s "$1" "$3" >/etc/units/tools.service
 systemctl daemon-reload
 journal() { journalctl --sync; journalctl -q -o cat --cursor-file=/run/cursor; }

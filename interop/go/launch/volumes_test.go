@@ -96,7 +96,7 @@ func TestAnotherUserOfTheGroupContinuesTheDataTheLogsAndTheBackup(t *testing.T) 
 	store := openDir(t)
 	applyFsGroup(t, store)
 	m := harness.NewMember(t, "ours", "", "--auto-tls", "--peer-auto-tls", "--log-outputs=stderr,"+volume+"/etcd.log")
-	m.Dir, m.Env = volume+"/data", append(os.Environ(), "ETCD_WARM_UP_TIMEOUT=0s")
+	m.Dir = volume + "/data"
 	if !harness.SubjectIsReal() {
 		m.Flags = append(m.Flags, "--backup-url=file://"+store+"/cluster", "--audit-log-path="+volume+"/audit.log", "--self-heal")
 	}

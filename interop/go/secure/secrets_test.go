@@ -84,7 +84,6 @@ const (
 
 func (s secrets) start(flags string) *harness.Member {
 	m := overTLS(s.t, "ours", delivering(s.t, s.delivery, harness.Subject()), s.words(serverFiles+flags)...)
-	m.Env = append(os.Environ(), "ETCD_WARM_UP_TIMEOUT=0s")
 	m.Start(s.t)
 	return m
 }

@@ -42,12 +42,6 @@ class NearMemberTest {
     FROZEN
   }
 
-  /// On a busy machine, a member that warms up answers as late as a far member.
-  private static void prepare(Node node) {
-    node.peerRelay();
-    node.setVariable("ETCD_WARM_UP_TIMEOUT", "0s");
-  }
-
   private static Set<Long> calledMembers(Etcd etcd) {
     return Stream.generate(() -> etcd.maintenance().status().member()).limit(20).collect(Collectors.toSet());
   }
@@ -82,7 +76,7 @@ class NearMemberTest {
   void callsAndWatchesUseTheNearMemberWhileItIsHealthy(String server, Fault fault) throws Exception {
     Program program = server.equals("etcd") ? RealPrograms.etcd() : Program.underTest();
     try (Cluster cluster = new Cluster(directory, Conditions.NONE, List.of(), _ -> Host.LOOPBACK)) {
-      cluster.found(Collections.nCopies(3, program), NearMemberTest::prepare);
+      cluster.found(Collections.nCopies(3, program), Node::peerRelay);
       Node leader = cluster.nodes().get(0);
       Node other = cluster.nodes().get(1);
       Node near = cluster.nodes().get(2);

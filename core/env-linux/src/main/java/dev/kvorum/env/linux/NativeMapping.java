@@ -82,8 +82,7 @@ final class NativeMapping implements DiskFile.Mapping {
     if (cache != null) {
       return cache.holds(firstUnseenPage, lastPage);
     }
-    // without a file, these are pages of the process's own memory
-    return SystemCallFilter.MAY_KILL || Posix.isInMemory(segment, from, length);
+    return Posix.isInMemory(segment, from, length);
   }
 
   @Override

@@ -20,7 +20,6 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -31,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// Writes the response to one request, for as long as the client reads it.
 final class AnswerStream implements HttpStream {
   private static final int FRAMED_BYTES_MAX = 16 << 10;
-  private static final int CRLF = 0x0d0a;
 
   private final Channel channel;
   private final IdleTimeout stall;
@@ -144,22 +142,12 @@ final class AnswerStream implements HttpStream {
     if (piece.readableBytes() > LargePiece.PART_BYTES) {
       LargePiece.write(channel, piece, headers.containsKey("Transfer-Encoding"), this::watch);
     } else if (piece.isReadable() && piece.readableBytes() <= FRAMED_BYTES_MAX && afterChunks != null) {
-      watch(afterChunks.write(framed(piece)));
+      watch(afterChunks.write(Chunk.of(piece, channel.alloc()::ioBuffer)));
     } else if (piece.isReadable()) {
       watch(channel.write(new DefaultHttpContent(piece)));
     } else {
       piece.release();
     }
-  }
-
-  /// Netty's codec would make three writes of a chunk.
-  private ByteBuf framed(ByteBuf piece) {
-    String size = Integer.toHexString(piece.readableBytes());
-    ByteBuf chunk = channel.alloc().ioBuffer(size.length() + piece.readableBytes() + 2 * Short.BYTES);
-    chunk.writeCharSequence(size, StandardCharsets.US_ASCII);
-    chunk.writeShort(CRLF).writeBytes(piece).writeShort(CRLF);
-    piece.release();
-    return chunk;
   }
 
   /// Only for chunks, and only if no handler such as TLS stands between the HTTP layer and the socket.

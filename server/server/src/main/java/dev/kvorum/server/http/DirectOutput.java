@@ -5,7 +5,6 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -41,11 +40,7 @@ public final class DirectOutput {
   ///
   /// @param data not empty, because an empty chunk ends the stream. This method releases it
   public void write(ByteBuf data) {
-    int length = data.readableBytes();
-    byte[] size = Integer.toHexString(length).getBytes(StandardCharsets.US_ASCII);
-    ByteBuffer chunk = ByteBuffer.allocate(size.length + length + 4).put(size).put((byte) '\r').put((byte) '\n');
-    data.readBytes(chunk.array(), chunk.position(), length).release();
-    chunk.position(chunk.position() + length).put((byte) '\r').put((byte) '\n').flip();
+    ByteBuffer chunk = Chunk.of(data, bytes -> Unpooled.wrappedBuffer(new byte[bytes]).clear()).nioBuffer();
     if (!writeWhole(chunk)) {
       rest = chunk;
       loop.execute(this::writeRest);

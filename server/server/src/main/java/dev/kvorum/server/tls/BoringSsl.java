@@ -55,7 +55,9 @@ final class BoringSsl {
   /// @throws IOException with the reason why it cannot be used
   static synchronized BoringSsl load() throws IOException {
     if (!ProcessTls.isNative()) {
-      throw new IOException("no native library is installed, or an option of the JVM rules it out");
+      throw new IOException(
+          "this is not the runtime of a Linux archive, or KVORUM_JAVA_OPTS sets one of jdk.tls.*, javax.net.*,"
+              + " java.security.* and kvorum.tls.native");
     }
     if (loaded == null) {
       Linux linux = Linux.find().orElseThrow(() -> new IOException("native TLS needs Linux on amd64 or arm64"));

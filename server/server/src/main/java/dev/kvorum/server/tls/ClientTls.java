@@ -25,10 +25,10 @@ public final class ClientTls {
 
   private final @Nullable TlsFiles files;
   private final ClientRules rules;
-  private final Protocols protocols;
+  private final TlsContexts contexts;
   private final String serverName;
   private final Handshakes handshakes;
-  private final ContextCache contexts = new ContextCache();
+  private final ContextCache cache = new ContextCache();
 
   /// @param files null for no client certificate; if they name no CAs, the system's CAs are trusted
   /// @param rules which etcd also applies to server certificates
@@ -36,12 +36,12 @@ public final class ClientTls {
   ClientTls(
       @Nullable TlsFiles files,
       ClientRules rules,
-      Protocols protocols,
+      TlsContexts contexts,
       String serverName,
       Handshakes handshakes) {
     this.files = files;
     this.rules = rules;
-    this.protocols = protocols;
+    this.contexts = contexts;
     this.serverName = serverName;
     this.handshakes = handshakes;
   }
@@ -95,20 +95,20 @@ public final class ClientTls {
   private SslContext current() throws IOException {
     if (files == null) {
       Authorities machines = Authorities.ofSystem();
-      return contexts.get(List.of(machines), () -> make(null, machines));
+      return cache.get(List.of(machines), () -> make(null, machines));
     }
     Identity shown = files.shownToServers().get();
     if (files.selfSigned()) {
-      return contexts.get(List.of(shown), () -> make(shown, null));
+      return cache.get(List.of(shown), () -> make(shown, null));
     }
     Authorities trusted = files.trusted() == null ? Authorities.ofSystem() : files.trusted().get();
-    return contexts.get(List.of(shown, trusted), () -> make(shown, trusted));
+    return cache.get(List.of(shown, trusted), () -> make(shown, trusted));
   }
 
   /// @param trusted null to accept any certificate, as self-signed members need
   private SslContext make(@Nullable Identity shown, @Nullable Authorities trusted) throws IOException {
     Verifier.Rule rule = trusted == null ? (chain, host) -> {} : (chain, host) -> check(chain, host, trusted);
-    return protocols.forClient(shown, new Verifier(rule));
+    return contexts.forClient(shown, new Verifier(rule));
   }
 
   private void check(List<X509Certificate> chain, @Nullable String host, Authorities trusted)

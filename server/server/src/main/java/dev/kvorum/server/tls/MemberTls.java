@@ -31,7 +31,7 @@ public final class MemberTls {
 
   private final ServerConfig config;
   private final Handshakes handshakes;
-  private final Protocols protocols;
+  private final TlsContexts contexts;
   private final @Nullable TlsFiles ofPeers;
   private final @Nullable TlsFiles ofClients;
 
@@ -40,14 +40,14 @@ public final class MemberTls {
     Listeners listeners = config.listeners();
     this.config = config;
     this.handshakes = handshakes;
-    this.protocols = Protocols.of(config.security());
+    this.contexts = new TlsContexts(Protocols.of(config.security()));
     this.ofPeers = files("peer", config.security().peer(), listeners.peer(), true);
     List<GoUrl> clients = Stream.of(listeners.client(), listeners.clientHttp()).flatMap(List::stream).toList();
     boolean used = Stream.concat(clients.stream(), listeners.metrics().stream()).anyMatch(GoUrl::isSecure);
     this.ofClients = files("client", config.security().client(), clients, used);
     TlsFiles files = ofClients == null ? ofPeers : ofClients;
     if (files != null) {
-      handshakes.next().execute(() -> protocols.announce(files.shown().get())); // beside the rest of the start
+      handshakes.next().execute(() -> contexts.announce(files.shown().get())); // beside the rest of the start
     }
   }
 
@@ -122,7 +122,7 @@ public final class MemberTls {
       throw new IllegalStateException("the configuration was not checked: no certificate for " + urls);
     }
     boolean plainToo = !urls.stream().allMatch(GoUrl::isSecure);
-    ServerTls server = new ServerTls(files, ClientRules.of(tls), protocols, applications);
+    ServerTls server = new ServerTls(files, ClientRules.of(tls), contexts, applications);
     return new TlsEntrance(server, handshakes, new Options(endpoint, plainToo, atHome, tls.clientCertAuth()));
   }
 
@@ -155,6 +155,6 @@ public final class MemberTls {
     Tls peer = config.security().peer();
     // with SRV discovery and no peer CA, certificates must be valid for the domain and not for the host
     String serverName = peer.trustedCaFile().isEmpty() ? config.discovery().srv() : "";
-    return new ClientTls(ofPeers, ClientRules.of(peer), protocols, serverName, handshakes);
+    return new ClientTls(ofPeers, ClientRules.of(peer), contexts, serverName, handshakes);
   }
 }

@@ -44,7 +44,6 @@ record SelfSigned(Path certificate, Path key) {
   private static final int CURVE_BYTES = 66;
   private static final Der CURVE = Der.oid("1.3.132.0.35");
   private static final Der SERVER_AUTH = Der.oid("1.3.6.1.5.5.7.3.1");
-  private static final Der CLIENT_AUTH = Der.oid("1.3.6.1.5.5.7.3.2");
 
   /// Those in `directory`, which are made when one is missing.
   ///
@@ -67,7 +66,7 @@ record SelfSigned(Path certificate, Path key) {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
       generator.initialize(new ECGenParameterSpec("secp521r1"));
       KeyPair pair = generator.generateKeyPair();
-      Files.write(certificate, certificate(pair, hosts, now, now.plus(validity), false));
+      Files.write(certificate, certificate(pair, hosts, now, now.plus(validity)));
       LOG.atInfo().addKeyValue("path", certificate.toString()).log("created cert file");
       writeSecret(Pem.encode("EC PRIVATE KEY", keyOf(pair).encoded()));
       LOG.atInfo().addKeyValue("path", key.toString()).log("created key file");
@@ -86,28 +85,24 @@ record SelfSigned(Path certificate, Path key) {
 
   // ---- RFC 5280 ----
 
-  /// A certificate in PEM for an ECDSA or RSA key, signed by that key.
-  ///
-  /// @param alsoForClients whether a client may present it, too
-  static byte[] certificate(KeyPair pair, List<String> hosts, Instant from, Instant until, boolean alsoForClients)
+  /// A certificate in PEM, signed by its own key.
+  private static byte[] certificate(KeyPair pair, List<String> hosts, Instant from, Instant until)
       throws IOException, GeneralSecurityException {
     Der name = CertificateIssuer.nameOf("2.5.4.10", "etcd"); // the organization
-    Der usage = alsoForClients ? Der.sequence(SERVER_AUTH, CLIENT_AUTH) : Der.sequence(SERVER_AUTH);
-    List<Der> extensions = extensions(Der.parse(pair.getPublic().getEncoded()), usage, hosts);
+    List<Der> extensions = extensions(Der.parse(pair.getPublic().getEncoded()), hosts);
     BigInteger serial = new BigInteger(SERIAL_BITS, new SecureRandom());
     CertificateIssuer self = new CertificateIssuer(name, pair.getPrivate(), true);
     return Pem.encode(Pem.CERTIFICATE, self.issue(serial, name, pair.getPublic(), from, until, extensions));
   }
 
-  private static List<Der> extensions(Der open, Der usage, List<String> hosts)
-      throws IOException, GeneralSecurityException {
+  private static List<Der> extensions(Der open, List<String> hosts) throws IOException, GeneralSecurityException {
     byte[] point = open.parts().getLast().content();
     MessageDigest digest = MessageDigest.getInstance("SHA-1");
     digest.update(point, 1, point.length - 1);
     List<Der> extensions = new ArrayList<>();
     // what the key may be used for: signatures, encipherment of keys, revocation lists
     extensions.add(extension("2.5.29.15", true, Der.bits(1, (byte) 0b1010_0010)));
-    extensions.add(extension("2.5.29.37", false, usage));
+    extensions.add(extension("2.5.29.37", false, Der.sequence(SERVER_AUTH)));
     // it is its own CA
     extensions.add(extension("2.5.29.19", true, Der.sequence(Der.TRUE)));
     extensions.add(extension("2.5.29.14", false, new Der(Der.OCTET_STRING, digest.digest())));

@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 final class ServerTls {
   private final TlsFiles files;
   private final ClientRules rules;
-  private final Protocols protocols;
+  private final TlsContexts contexts;
   private final List<String> applications;
-  private final ContextCache contexts = new ContextCache();
+  private final ContextCache cache = new ContextCache();
 
   /// @param applications offered by ALPN, the best first; empty for none
-  ServerTls(TlsFiles files, ClientRules rules, Protocols protocols, List<String> applications) {
+  ServerTls(TlsFiles files, ClientRules rules, TlsContexts contexts, List<String> applications) {
     this.files = files;
     this.rules = rules;
-    this.protocols = protocols;
+    this.contexts = contexts;
     this.applications = List.copyOf(applications);
   }
 
@@ -36,14 +36,14 @@ final class ServerTls {
     Identity shown = files.shown().get();
     Authorities trusted = files.trusted() == null ? null : files.trusted().get();
     RevokedSerials revoked = files.revoked() == null ? null : files.revoked().get();
-    return contexts.get(Arrays.asList(shown, trusted, revoked), () -> make(shown, trusted, revoked));
+    return cache.get(Arrays.asList(shown, trusted, revoked), () -> make(shown, trusted, revoked));
   }
 
   private SslContext make(Identity shown, @Nullable Authorities trusted, @Nullable RevokedSerials revoked)
       throws IOException {
     Verifier verifier =
         trusted == null ? null : new Verifier((chain, host) -> check(chain, trusted, revoked), trusted.certificates());
-    return protocols.forServer(shown, verifier, alpn());
+    return contexts.forServer(shown, verifier, alpn());
   }
 
   private void check(List<X509Certificate> chain, Authorities trusted, @Nullable RevokedSerials revoked)

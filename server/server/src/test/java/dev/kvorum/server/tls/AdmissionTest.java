@@ -66,7 +66,7 @@ class AdmissionTest {
             certificate.toString(), key.toString(), "", "", trusted.toString(), "", true, false, List.of(), List.of());
     Security usual = new Security(files, files, false, List.of(), "TLS1.2", "", 1, List.of(), List.of());
     ServerTls tls =
-        new ServerTls(TlsFiles.read(files), ClientRules.of(files), Protocols.of(usual), List.of());
+        new ServerTls(TlsFiles.read(files), ClientRules.of(files), new TlsContexts(Protocols.of(usual)), List.of());
     entrance = new TlsEntrance(tls, handshakes, new Options("peer", false, true, true));
     listener = Listener.bind(ANY, loops, Connections.unlimited());
     listener.serve(

@@ -22,7 +22,7 @@ class BusyHandshakesTest {
     new TestAuthority("authority").issue("server", "127.0.0.1").write(Path.of(certificate), Path.of(key));
     Tls files = new Tls(certificate, key, "", "", "", "", false, false, List.of(), List.of());
     Protocols protocols = new Protocols(List.of("TLSv1.3"), List.of("TLS_AES_128_GCM_SHA256"));
-    return new ServerTls(TlsFiles.read(files), ClientRules.of(files), protocols, List.of());
+    return new ServerTls(TlsFiles.read(files), ClientRules.of(files), new TlsContexts(protocols), List.of());
   }
 
   private boolean isOpenAfter(int seconds) {

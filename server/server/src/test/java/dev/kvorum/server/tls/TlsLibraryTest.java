@@ -76,14 +76,15 @@ class TlsLibraryTest {
     Tls ofClient = files("client", client);
     Protocols protocols =
         Protocols.of(new Security(ofServer, ofServer, false, List.of(suites), "", versionMax, 1, List.of(), List.of()));
-    ServerTls tls = new ServerTls(TlsFiles.read(ofServer), ClientRules.of(ofServer), protocols, List.of());
+    TlsContexts contexts = new TlsContexts(protocols);
+    ServerTls tls = new ServerTls(TlsFiles.read(ofServer), ClientRules.of(ofServer), contexts, List.of());
     Listener listener = Listener.bind(ANY, loops, Connections.unlimited());
     listener.serve(
         new TlsEntrance(tls, handshakes, new Options("peer", false, false, false)),
         pipeline -> accepted.complete(pipeline.get(SslHandler.class).engine()));
     Bootstrap bootstrap = new Bootstrap().group(loops).channel(NioSocketChannel.class).handler(new Failures());
     Channel connection = bootstrap.connect(listener.address()).sync().channel();
-    new ClientTls(TlsFiles.read(ofClient), ClientRules.of(ofClient), protocols, "", handshakes)
+    new ClientTls(TlsFiles.read(ofClient), ClientRules.of(ofClient), contexts, "", handshakes)
         .secure(connection, "etcd1")
         .get(20, TimeUnit.SECONDS);
     return connection.pipeline().get(SslHandler.class).engine();
