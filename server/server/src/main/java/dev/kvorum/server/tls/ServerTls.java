@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,9 +42,11 @@ final class ServerTls {
 
   private SslContext make(Identity shown, @Nullable Authorities trusted, @Nullable RevokedSerials revoked)
       throws IOException {
-    Verifier verifier =
-        trusted == null ? null : new Verifier((chain, host) -> check(chain, trusted, revoked), trusted.certificates());
-    return contexts.forServer(shown, verifier, alpn());
+    if (trusted == null) {
+      return contexts.forServer(shown, null, alpn());
+    }
+    Verifier.Rule rule = new LastAcceptedChain((chain, host) -> check(chain, trusted, revoked), InstantSource.system());
+    return contexts.forServer(shown, new Verifier(rule, trusted.certificates()), alpn());
   }
 
   private void check(List<X509Certificate> chain, Authorities trusted, @Nullable RevokedSerials revoked)
