@@ -248,7 +248,7 @@ native_libraries=-Djava.library.path=$home/lib
 set_native_options() {
   native_options=
   case ${KVORUM_JAVA_OPTS:-} in
-    *-Djdk.tls.* | *-Djavax.net.* | *-Djava.security.*) return ;; # the libraries would ignore these properties
+    *-Djdk.tls.* | *-Djavax.net.* | *-Djava.security.properties*) return ;; # the libraries would ignore these
     *-Dkvorum.tls.native=false*) return ;;
   esac
   set -- "$home"/lib/libnetty_tcnative*

@@ -18,7 +18,7 @@ final class NativeTls implements TlsLibrary {
   private static final String ENABLED_PROPERTY = "kvorum.tls.native";
 
   /// Conscrypt would ignore these settings, with which a user may have restricted the JDK's TLS.
-  private static final List<String> JDK_PROPERTIES = List.of("jdk.tls.", "javax.net.", "java.security.");
+  private static final List<String> JDK_PROPERTIES = List.of("jdk.tls.", "javax.net.", "java.security.properties");
 
   private static boolean isInstalled;
 

@@ -15,7 +15,6 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -141,6 +140,9 @@ final class Admission extends ChannelInboundHandlerAdapter {
         output = connection.alloc().directBuffer(ServerHandshake.OUTPUT_BYTES);
         handshake = handshake == null ? entrance.newHandshake(connection) : handshake;
         handshake.advance(input, output);
+        if (handshake.isComplete()) {
+          entrance.checkClient(handshake);
+        }
       }
     } catch (IOException | RuntimeException | OutOfMemoryError e) { // direct memory has a limit of its own
       failure = e;
@@ -196,10 +198,6 @@ final class Admission extends ChannelInboundHandlerAdapter {
   private void identify(ChannelHandlerContext context, @Nullable X509Certificate shown) {
     if (shown == null) {
       letIn(context);
-      return;
-    }
-    if (shown.getNotAfter().toInstant().isBefore(Instant.now())) { // a resumed session can outlive its certificate
-      refuse(new RefusedCertificate(shown, new CertificateException("x509: certificate has expired")));
       return;
     }
     if (entrance.options().signsIn()) {

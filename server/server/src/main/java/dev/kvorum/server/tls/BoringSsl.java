@@ -33,7 +33,9 @@ final class BoringSsl {
   /// Sets those. `tcnative` contains this function of BoringSSL's API, but has no binding for it.
   private static final String SET_SIGNATURES = "SSL_CTX_set_verify_algorithm_prefs";
 
-  /// The result of a verification for which BoringSSL sends the alert "bad certificate", as Go does.
+  // Results of a verification. BoringSSL sends the alerts "expired", "unknown CA" and "bad certificate" for them.
+  private static final int X509_V_ERR_CERT_HAS_EXPIRED = 10;
+  private static final int X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY = 20;
   private static final int X509_V_ERR_CERT_REJECTED = 28;
 
   private static final Verifier UNUSED =
@@ -56,8 +58,8 @@ final class BoringSsl {
   static synchronized BoringSsl load() throws IOException {
     if (!ProcessTls.isNative()) {
       throw new IOException(
-          "this is not the runtime of a Linux archive, or KVORUM_JAVA_OPTS sets one of jdk.tls.*, javax.net.*,"
-              + " java.security.* and kvorum.tls.native");
+          "KVORUM_JAVA_OPTS sets jdk.tls.*, javax.net.*, java.security.properties or kvorum.tls.native,"
+              + " or this Java is not that of a Linux archive");
     }
     if (loaded == null) {
       Linux linux = Linux.find().orElseThrow(() -> new IOException("native TLS needs Linux on amd64 or arm64"));
@@ -80,14 +82,14 @@ final class BoringSsl {
 
   /// @param verifier null for a server that asks for no certificate
   @SuppressWarnings("deprecation") // there is no other way to the pointer
-  SslContext build(SslContextBuilder builder, @Nullable Identity shown, @Nullable Verifier verifier)
+  SslContext build(SslContextBuilder builder, @Nullable Identity shown, @Nullable Verifier verifier, boolean isServer)
       throws IOException {
     if (shown != null) {
       KeyManagerFactory keys = new KeyManagerFactoryWrapper(ShownIdentity.ofAnyType(shown));
       builder.keyManager(new OpenSslCachingX509KeyManagerFactory(keys)); // or each handshake would parse the key
     }
     // Without a trust manager, Netty would load the system's trust store.
-    builder.trustManager((verifier == null ? UNUSED : verifier).refusingWith(BoringSsl::badCertificate));
+    builder.trustManager((verifier == null ? UNUSED : verifier).refusingWith(why -> withAlert(why, isServer)));
     OpenSslContext context = (OpenSslContext) builder.sslProvider(SslProvider.OPENSSL).build();
     if (setSignatures.call(context.sslCtxPointer(), SIGNATURES) != 1) {
       throw new IOException("tls: BoringSSL refuses the signature algorithms");
@@ -98,7 +100,15 @@ final class BoringSsl {
     return context;
   }
 
-  private static CertificateException badCertificate(CertificateException why) {
-    return new OpenSslCertificateException(why.getMessage(), why, X509_V_ERR_CERT_REJECTED);
+  /// Chooses the alert as Go does, whose clients always say "bad certificate".
+  private static CertificateException withAlert(CertificateException why, boolean isServer) {
+    String text = String.valueOf(why.getMessage());
+    int result = X509_V_ERR_CERT_REJECTED;
+    if (isServer && text.contains("x509: certificate signed by unknown authority")) {
+      result = X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY;
+    } else if (isServer && text.contains("x509: certificate has expired")) {
+      result = X509_V_ERR_CERT_HAS_EXPIRED;
+    }
+    return new OpenSslCertificateException(text, why, result);
   }
 }

@@ -9,11 +9,14 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBeh
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /// The certificate that a port presents, and its requirements for clients.
@@ -23,6 +26,8 @@ final class ServerTls {
   private final TlsContexts contexts;
   private final List<String> applications;
   private final ContextCache cache = new ContextCache();
+  /// That of the newest context. Null if the port asks for no certificate.
+  private volatile @Nullable Verifier verifier;
 
   /// @param applications offered by ALPN, the best first; empty for none
   ServerTls(TlsFiles files, ClientRules rules, TlsContexts contexts, List<String> applications) {
@@ -40,13 +45,29 @@ final class ServerTls {
     return cache.get(Arrays.asList(shown, trusted, revoked), () -> make(shown, trusted, revoked));
   }
 
+  /// Checks the client of a complete handshake. An engine resumes a session without a check, although a certificate of
+  /// its chain may have expired since.
+  void checkClient(SSLSession session) throws IOException {
+    Verifier current = verifier;
+    if (current != null) {
+      Certificate[] shown = session.getPeerCertificates();
+      try {
+        current.checkClientTrusted(Arrays.copyOf(shown, shown.length, X509Certificate[].class), "");
+      } catch (CertificateException refused) {
+        throw new SSLException(refused);
+      }
+    }
+  }
+
   private SslContext make(Identity shown, @Nullable Authorities trusted, @Nullable RevokedSerials revoked)
       throws IOException {
     if (trusted == null) {
       return contexts.forServer(shown, null, alpn());
     }
     Verifier.Rule rule = new LastAcceptedChain((chain, host) -> check(chain, trusted, revoked), InstantSource.system());
-    return contexts.forServer(shown, new Verifier(rule, trusted.certificates()), alpn());
+    Verifier made = new Verifier(rule, trusted.certificates());
+    verifier = made;
+    return contexts.forServer(shown, made, alpn());
   }
 
   private void check(List<X509Certificate> chain, Authorities trusted, @Nullable RevokedSerials revoked)

@@ -47,16 +47,17 @@ final class TlsContexts {
             .applicationProtocolConfig(alpn)
             .option(OpenSslContextOption.USE_TASKS, false) // the whole handshake runs off the loop
             .clientAuth(verifier == null ? ClientAuth.NONE : ClientAuth.REQUIRE);
-    return build(builder, shown, verifier);
+    return build(builder, shown, verifier, true);
   }
 
   /// @param verifier also checks the host name
   SslContext forClient(@Nullable Identity shown, Verifier verifier) throws IOException {
     SslContextBuilder builder = SslContextBuilder.forClient().endpointIdentificationAlgorithm(null);
-    return build(shown == null ? builder : builder.keyManager(new ShownIdentity(shown)), shown, verifier);
+    return build(shown == null ? builder : builder.keyManager(new ShownIdentity(shown)), shown, verifier, false);
   }
 
-  private SslContext build(SslContextBuilder builder, @Nullable Identity shown, @Nullable Verifier verifier)
+  private SslContext build(
+      SslContextBuilder builder, @Nullable Identity shown, @Nullable Verifier verifier, boolean isServer)
       throws IOException {
     builder.protocols(protocols.versions()).ciphers(protocols.suites(), SupportedCipherSuiteFilter.INSTANCE);
     BoringSsl library;
@@ -65,7 +66,7 @@ final class TlsContexts {
     } catch (IOException announced) {
       return (verifier == null ? builder : builder.trustManager(verifier)).sslProvider(SslProvider.JDK).build();
     }
-    return library.build(builder, shown, verifier);
+    return library.build(builder, shown, verifier, isServer);
   }
 
   /// @throws IOException with the reason why the JDK's TLS must be used

@@ -50,6 +50,11 @@ final class TlsEntrance implements Entrance {
     return new ServerHandshake(tls.current().newEngine(connection.alloc()));
   }
 
+  /// See [ServerTls#checkClient].
+  void checkClient(ServerHandshake complete) throws IOException {
+    tls.checkClient(complete.engine().getSession());
+  }
+
   /// Logs a rejected connection with the reason.
   void refused(Channel connection, String serverName, Throwable why) {
     LoggingEventBuilder line =

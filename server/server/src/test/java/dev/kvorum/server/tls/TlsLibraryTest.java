@@ -141,10 +141,10 @@ class TlsLibraryTest {
   }
 
   @Test
-  void aRefusedClientHearsThatItsCertificateIsBad() throws Exception {
+  void aRefusedClientGetsAnAlert() throws Exception {
     connect(authority.issue("member", "etcd1"), new TestAuthority("other").issue("member"), "");
-    assertThat(TlsFailure.textOf(clientFailure.get(20, TimeUnit.SECONDS)))
-        .isEqualTo("remote error: tls: bad certificate");
+    String alert = ProcessTls.isNative() ? "unknown certificate authority" : "bad certificate";
+    assertThat(TlsFailure.textOf(clientFailure.get(20, TimeUnit.SECONDS))).isEqualTo("remote error: tls: " + alert);
     assertThat(accepted).isNotDone();
   }
 }
