@@ -46,7 +46,9 @@ func onUnix(t *testing.T, home string, env ...string) *installation {
 func jdk() string { return filepath.Dir(filepath.Dir(harness.Java())) }
 
 func TestTheArchiveForAmd64(t *testing.T) {
-	onUnix(t, unpack(t, "linux-x86_64.tar.gz", t.TempDir())).check(forProduction)
+	i := onUnix(t, unpack(t, "linux-x86_64.tar.gz", t.TempDir()))
+	i.check(forProduction)
+	i.checkNativeTLS()
 }
 
 // A script in the place of each Java launcher does what binfmt_misc would do.
@@ -66,6 +68,7 @@ func TestTheArchiveForArm64UnderQemu(t *testing.T) {
 	i := onUnix(t, home)
 	i.mustPrint("linux/arm64", "etcd", "--version")
 	i.check(forProduction)
+	i.checkNativeTLS()
 }
 
 func TestThePortableArchive(t *testing.T) {
