@@ -25,12 +25,9 @@ func visit(m *harness.Member, config *tls.Config) (resumed bool, err error) {
 	return connection.ConnectionState().DidResume, err
 }
 
-// clientOf trusts ca, keeps its session, and shows a certificate of issuer together with that of issuer itself.
-func clientOf(t *testing.T, ca, issuer *authority, change func(*x509.Certificate)) *tls.Config {
-	files := issuer.issue(t, "client", nil, change)
-	shown, err := tls.LoadX509KeyPair(files.Cert, files.Key)
-	harness.Must(t, err)
-	shown.Certificate = append(shown.Certificate, issuer.cert.Raw)
+// clientOf trusts ca, keeps its session, and shows the chain that chainBelow makes.
+func clientOf(t *testing.T, ca, root *authority, changes ...change) *tls.Config {
+	shown, _ := chainBelow(t, root, changes...)
 	roots := x509.NewCertPool()
 	roots.AddCert(ca.cert)
 	return &tls.Config{
@@ -50,13 +47,13 @@ func startWithClientAuth(t *testing.T, ca *authority) *harness.Member {
 func TestASessionIsNotResumedAfterItsIssuerHasExpired(t *testing.T) {
 	ca := newAuthority(t, "ca")
 	m := startWithClientAuth(t, ca)
-	var issuer *authority
+	var end time.Time
 	var clients []*tls.Config
 	harness.Await(t, "resumed sessions", func() error { // a slow machine may need a second issuer
-		issuer = ca.appoint(t, "issuer", func(c *x509.Certificate) { c.NotAfter = time.Now().Add(4 * time.Second) })
+		end = time.Now().Add(4 * time.Second)
 		clients = nil
 		for _, version := range []uint16{tls.VersionTLS12, tls.VersionTLS13} {
-			config := clientOf(t, ca, issuer, nil)
+			config := clientOf(t, ca, ca, func(issuer *x509.Certificate) { issuer.NotAfter = end }, unchanged)
 			config.MaxVersion = version
 			_, first := visit(m, config)
 			if resumed, second := visit(m, config); first != nil || second != nil || !resumed {
@@ -67,7 +64,7 @@ func TestASessionIsNotResumedAfterItsIssuerHasExpired(t *testing.T) {
 		return nil
 	})
 	harness.Await(t, "the issuer's end", func() error {
-		if time.Since(issuer.cert.NotAfter) < time.Second {
+		if time.Since(end) < time.Second {
 			return errors.New("it is still valid")
 		}
 		return nil
@@ -85,7 +82,7 @@ func TestTheAlertSaysWhyAClientIsRefused(t *testing.T) {
 	expired := func(c *x509.Certificate) { c.NotAfter = time.Now().Add(-time.Second) }
 	forServers := func(c *x509.Certificate) { c.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth} }
 	for alert, config := range map[string]*tls.Config{
-		"unknown certificate authority": clientOf(t, ca, newAuthority(t, "other"), nil),
+		"unknown certificate authority": clientOf(t, ca, newAuthority(t, "other"), unchanged),
 		"expired certificate":           clientOf(t, ca, ca, expired),
 		"bad certificate":               clientOf(t, ca, ca, forServers),
 	} {
