@@ -162,10 +162,6 @@
                       <shadedPattern>dev.kvorum.embed.internal.protobuf</shadedPattern>
                     </relocation>
                     <relocation>
-                      <pattern>com.google.gson</pattern>
-                      <shadedPattern>dev.kvorum.embed.internal.gson</shadedPattern>
-                    </relocation>
-                    <relocation>
                       <pattern>com.google.re2j</pattern>
                       <shadedPattern>dev.kvorum.embed.internal.re2j</shadedPattern>
                     </relocation>

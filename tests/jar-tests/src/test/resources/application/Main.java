@@ -10,7 +10,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/// Uses the libraries inside `embed`: Netty, protobuf, Gson and bcrypt.
+/// Uses the libraries inside `embed`: Netty, protobuf and bcrypt.
 public final class Main {
   public static void main(String[] arguments) throws Exception {
     try (Kvorum etcd = Kvorum.builder().name("orders").dataDir(Path.of("data")).flag("bcrypt-cost", "4").start()) {

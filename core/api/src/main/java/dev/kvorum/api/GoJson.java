@@ -1,10 +1,29 @@
 package dev.kvorum.api;
 
+import java.util.List;
+import java.util.StringJoiner;
+
 /// Strings as Go's `encoding/json` writes them, to the byte: members written by Go and by us compare what they stored.
 ///
 /// Its escapes guard against HTML too: they cover `<`, `>`, `&`, U+2028 and U+2029.
 public final class GoJson {
   private GoJson() {}
+
+  /// `value` in quotes.
+  public static String quote(String value) {
+    StringBuilder json = new StringBuilder();
+    quote(value, json);
+    return json.toString();
+  }
+
+  /// An array of strings.
+  public static String quoteAll(List<String> values) {
+    StringJoiner array = new StringJoiner(",", "[", "]");
+    for (String value : values) {
+      array.add(quote(value));
+    }
+    return array.toString();
+  }
 
   /// Appends `value` in quotes.
   public static void quote(String value, StringBuilder json) {

@@ -1,6 +1,8 @@
 package dev.kvorum.api;
 
+import dev.kvorum.api.JsonTokens.Kind;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,34 +10,37 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the small JSON documents that Go programs store: objects, arrays, strings, numbers, booleans, null.
+/// Reads a small JSON document into a tree, and the members of its objects as Go reads them into a struct.
 ///
-/// Values come as `Map<String, Object>` (names in lower case, for Go matches them so), `List<Object>`, `String`,
-/// `Number` text as [Literal], `Boolean`, or null.
+/// A value is a `Map<String, Object>` (with names in lower case, because Go ignores their case), a `List<Object>`, a
+/// `String`, a number as a [Literal], a `Boolean`, or null.
 public final class JsonReader {
   private static final int DEPTH_MAX = 100;
 
-  private final String text;
-  private int position;
-  private int depth;
-  /// Collects the members of the outermost object, if they are wanted.
-  private @Nullable Map<String, String> rawMembers;
+  private final JsonTokens tokens = new JsonTokens();
 
   /// A number as it was written.
-  record Literal(String text) {}
+  public record Literal(String text) {}
 
-  private JsonReader(String text) {
-    this.text = text;
+  /// @throws IOException when `text` is not one JSON value
+  private JsonReader(String text) throws IOException {
+    byte[] json = text.getBytes(StandardCharsets.UTF_8);
+    try {
+      JsonGrammar.checkDocument(json);
+    } catch (EtcdException e) {
+      throw new IOException("JSON: " + e.getMessage(), e);
+    }
+    tokens.continueWith(json, 0, json.length);
   }
 
   /// @throws IOException when `text` is not one JSON object
   public static Map<String, @Nullable Object> object(String text) throws IOException {
-    return toObject(document(new JsonReader(text)));
+    return toObject(document(text));
   }
 
   /// @throws IOException when `text` is neither an array of objects nor `null`, which stands for an empty one
   public static List<Map<String, @Nullable Object>> objects(String text) throws IOException {
-    Object value = document(new JsonReader(text));
+    Object value = document(text);
     if (value != null && !(value instanceof List<?>)) {
       throw new IOException("JSON: not an array");
     }
@@ -51,24 +56,28 @@ public final class JsonReader {
   /// @throws IOException when `text` is not one JSON object
   public static Map<String, String> rawMembers(String text) throws IOException {
     JsonReader reader = new JsonReader(text);
+    if (reader.next() != Kind.OBJECT) {
+      throw new IOException("JSON: not an object");
+    }
     Map<String, String> members = new LinkedHashMap<>();
-    reader.rawMembers = members;
-    toObject(document(reader));
+    while (reader.next() != Kind.OBJECT_END) {
+      String name = reader.string();
+      Kind kind = reader.next();
+      int start = reader.tokens.start();
+      reader.value(kind, 1);
+      members.put(name, reader.tokens.rawFrom(start));
+    }
     return members;
   }
 
   /// The content of a JSON string. Any other JSON value is returned as it is.
   public static String unquote(String text) throws IOException {
-    return document(new JsonReader(text)) instanceof String content ? content : text;
+    return document(text) instanceof String content ? content : text;
   }
 
-  private static @Nullable Object document(JsonReader reader) throws IOException {
-    Object value = reader.value();
-    reader.space();
-    if (reader.position != reader.text.length()) {
-      throw reader.malformed("something follows the document");
-    }
-    return value;
+  private static @Nullable Object document(String text) throws IOException {
+    JsonReader reader = new JsonReader(text);
+    return reader.value(reader.next(), 0);
   }
 
   private static Map<String, @Nullable Object> toObject(@Nullable Object value) throws IOException {
@@ -83,6 +92,22 @@ public final class JsonReader {
   public static long unsigned(Map<String, @Nullable Object> object, String name) throws IOException {
     Object value = object.get(name);
     return value == null ? 0 : toUnsigned(value, name);
+  }
+
+  public static long signed(Map<String, @Nullable Object> object, String name) throws IOException {
+    Object value = object.get(name);
+    try {
+      return value == null ? 0 : Long.parseLong(digits(value));
+    } catch (NumberFormatException e) {
+      throw new IOException("JSON: " + name + " is no integer", e);
+    }
+  }
+
+  /// @return an empty object when absent or null
+  public static Map<String, @Nullable Object> nested(Map<String, @Nullable Object> object, String name)
+      throws IOException {
+    Object value = object.get(name);
+    return value == null ? Map.of() : toObject(value);
   }
 
   public static boolean flag(Map<String, @Nullable Object> object, String name) throws IOException {
@@ -133,158 +158,56 @@ public final class JsonReader {
   }
 
   private static long toUnsigned(Object value, String name) throws IOException {
-    if (value instanceof Literal number) {
-      try {
-        return Long.parseUnsignedLong(number.text());
-      } catch (NumberFormatException e) {
-        // Reported below like any other value of the wrong kind.
-      }
+    try {
+      return Long.parseUnsignedLong(digits(value));
+    } catch (NumberFormatException e) {
+      throw new IOException("JSON: " + name + " is no unsigned number", e);
     }
-    throw new IOException("JSON: " + name + " is no unsigned number");
   }
 
-  private @Nullable Object value() throws IOException {
-    space();
-    if (position == text.length()) {
-      throw malformed("the document is cut off");
+  /// Empty for a value that is no number.
+  private static String digits(Object value) {
+    return value instanceof Literal number ? number.text() : "";
+  }
+
+  private Kind next() {
+    tokens.hasNext(); // the grammar has seen the whole document
+    return tokens.next();
+  }
+
+  private String string() {
+    return JsonTokens.unescape(tokens.raw());
+  }
+
+  /// Reads the value that begins with the current token, inside `depth` objects and arrays.
+  private @Nullable Object value(Kind kind, int depth) throws IOException {
+    if (depth == DEPTH_MAX && (kind == Kind.OBJECT || kind == Kind.ARRAY)) {
+      throw new IOException("JSON: exceeded max depth");
     }
-    return switch (text.charAt(position)) {
-      case '{' -> members();
-      case '[' -> elements();
-      case '"' -> string();
-      case 't' -> literal("true", true);
-      case 'f' -> literal("false", false);
-      case 'n' -> literal("null", null);
-      default -> number();
+    return switch (kind) {
+      case OBJECT -> members(depth + 1);
+      case ARRAY -> elements(depth + 1);
+      case TEXT -> string();
+      case NUMBER -> new Literal(tokens.raw());
+      case BOOL -> Boolean.valueOf(tokens.raw());
+      default -> null;
     };
   }
 
-  private Map<String, @Nullable Object> members() throws IOException {
+  private Map<String, @Nullable Object> members(int depth) throws IOException {
     Map<String, @Nullable Object> members = new LinkedHashMap<>();
-    enter();
-    if (tryTake('}')) {
-      depth--;
-      return members;
+    while (next() != Kind.OBJECT_END) {
+      String name = string().toLowerCase(Locale.ROOT);
+      members.put(name, value(next(), depth));
     }
-    do {
-      space();
-      String name = string();
-      take(':');
-      int start = position;
-      members.put(name.toLowerCase(Locale.ROOT), value());
-      if (rawMembers != null && depth == 1) {
-        rawMembers.put(name, text.substring(start, position).strip());
-      }
-    } while (tryTake(','));
-    take('}');
-    depth--;
     return members;
   }
 
-  private List<@Nullable Object> elements() throws IOException {
+  private List<@Nullable Object> elements(int depth) throws IOException {
     List<@Nullable Object> elements = new ArrayList<>();
-    enter();
-    if (tryTake(']')) {
-      depth--;
-      return elements;
+    for (Kind kind = next(); kind != Kind.ARRAY_END; kind = next()) {
+      elements.add(value(kind, depth));
     }
-    do {
-      elements.add(value());
-    } while (tryTake(','));
-    take(']');
-    depth--;
     return elements;
-  }
-
-  private void enter() throws IOException {
-    position++;
-    if (++depth > DEPTH_MAX) {
-      throw malformed("nested too deep");
-    }
-  }
-
-  private String string() throws IOException {
-    take('"');
-    StringBuilder out = new StringBuilder();
-    while (position < text.length()) {
-      char c = text.charAt(position++);
-      if (c == '"') {
-        return out.toString();
-      }
-      out.append(c == '\\' ? escaped() : c);
-    }
-    throw malformed("a string does not end");
-  }
-
-  private char escaped() throws IOException {
-    if (position == text.length()) {
-      throw malformed("a string does not end");
-    }
-    char c = text.charAt(position++);
-    return switch (c) {
-      case '"', '\\', '/' -> c;
-      case 'b' -> '\b';
-      case 'f' -> '\f';
-      case 'n' -> '\n';
-      case 'r' -> '\r';
-      case 't' -> '\t';
-      case 'u' -> {
-        if (position + 4 > text.length()) {
-          throw malformed("an escape is cut off");
-        }
-        try {
-          char unit = (char) Integer.parseInt(text, position, position + 4, 16);
-          position += 4;
-          yield unit;
-        } catch (NumberFormatException e) {
-          throw malformed("an escape is not hexadecimal");
-        }
-      }
-      default -> throw malformed("unknown escape");
-    };
-  }
-
-  private Literal number() throws IOException {
-    int start = position;
-    while (position < text.length() && "+-.0123456789eE".indexOf(text.charAt(position)) >= 0) {
-      position++;
-    }
-    if (start == position) {
-      throw malformed("unexpected character");
-    }
-    return new Literal(text.substring(start, position));
-  }
-
-  private @Nullable Object literal(String word, @Nullable Object value) throws IOException {
-    if (!text.startsWith(word, position)) {
-      throw malformed("unexpected character");
-    }
-    position += word.length();
-    return value;
-  }
-
-  private void take(char expected) throws IOException {
-    if (!tryTake(expected)) {
-      throw malformed("expected " + expected);
-    }
-  }
-
-  private boolean tryTake(char expected) {
-    space();
-    if (position < text.length() && text.charAt(position) == expected) {
-      position++;
-      return true;
-    }
-    return false;
-  }
-
-  private void space() {
-    while (position < text.length() && " \t\r\n".indexOf(text.charAt(position)) >= 0) {
-      position++;
-    }
-  }
-
-  private IOException malformed(String what) {
-    return new IOException("JSON: " + what + " (at character " + position + ")");
   }
 }

@@ -14,6 +14,11 @@ public final class JsonWriter {
     return this;
   }
 
+  public JsonWriter signed(String name, long value) {
+    name(name).append(value);
+    return this;
+  }
+
   public JsonWriter flag(String name, boolean value) {
     name(name).append(value);
     return this;
@@ -26,19 +31,12 @@ public final class JsonWriter {
   }
 
   public JsonWriter texts(String name, @Nullable List<String> values) {
-    name(name);
-    if (values == null) {
-      out.append("null");
-      return this;
-    }
-    out.append('[');
-    for (int i = 0; i < values.size(); i++) {
-      if (i > 0) {
-        out.append(',');
-      }
-      GoJson.quote(values.get(i), out);
-    }
-    out.append(']');
+    name(name).append(values == null ? "null" : GoJson.quoteAll(values));
+    return this;
+  }
+
+  public JsonWriter nested(String name, JsonWriter object) {
+    name(name).append(object.finish());
     return this;
   }
 

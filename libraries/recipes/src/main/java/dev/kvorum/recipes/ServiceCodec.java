@@ -24,17 +24,11 @@ final class ServiceCodec {
     String metadata =
         new TreeMap<>(instance.metadata())
             .entrySet().stream()
-                .map(member -> quote(member.getKey()) + ":" + quote(member.getValue()))
+                .map(member -> GoJson.quote(member.getKey()) + ":" + GoJson.quote(member.getValue()))
                 .collect(Collectors.joining(",", "{", "}"));
     return Bytes.of(
-        "{\"Op\":0,\"Addr\":" + quote(instance.address()) + ",\"Metadata\":"
+        "{\"Op\":0,\"Addr\":" + GoJson.quote(instance.address()) + ",\"Metadata\":"
             + (instance.metadata().isEmpty() ? "null" : metadata) + "}");
-  }
-
-  private static String quote(String text) {
-    StringBuilder json = new StringBuilder();
-    GoJson.quote(text, json);
-    return json.toString();
   }
 
   /// @throws InvalidValueException if the value is not an endpoint with an address

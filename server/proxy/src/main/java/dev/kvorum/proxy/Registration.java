@@ -1,10 +1,9 @@
 package dev.kvorum.proxy;
 
-import com.google.gson.Gson;
-import com.google.gson.JsonSyntaxException;
-import com.google.gson.annotations.SerializedName;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.kvorum.api.JsonReader;
+import dev.kvorum.api.JsonWriter;
 import dev.kvorum.api.etcdserverpb.LeaseGrantRequest;
 import dev.kvorum.api.etcdserverpb.LeaseGrantResponse;
 import dev.kvorum.api.etcdserverpb.LeaseKeepAliveRequest;
@@ -16,8 +15,10 @@ import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.api.mvccpb.KeyValue;
 import io.grpc.Status;
 import io.netty.util.concurrent.EventExecutor;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,25 +33,12 @@ final class Registration {
   private static final long RETRY_SECONDS = 1;
   private static final int RENEWALS_PER_LIFE = 3;
 
-  private static final Gson JSON = new Gson();
-
   private final Members members;
   private final String prefix;
   private final Member self;
   private final long ttlSeconds;
   private final EventExecutor home;
   private volatile boolean ended;
-
-  /// A key's value.
-  ///
-  /// @param operation 0 for an address that is there
-  /// @param metadata an [About]
-  private record Entry(
-      @SerializedName("Op") int operation,
-      @SerializedName("Addr") @Nullable String address,
-      @SerializedName("Metadata") @Nullable String metadata) {}
-
-  private record About(@Nullable String name) {}
 
   /// @param prefix of the keys, without the slash behind it
   /// @param self name and address of the proxy
@@ -82,7 +70,9 @@ final class Registration {
 
   private void register(long lease) {
     String url = self.getClientURLs(0);
-    String entry = JSON.toJson(new Entry(0, url, JSON.toJson(new About(self.getName()))));
+    // Operation 0 adds an address. The metadata is JSON inside a string.
+    String metadata = new JsonWriter().text("name", self.getName()).finish();
+    String entry = new JsonWriter().signed("Op", 0).text("Addr", url).text("Metadata", metadata).finish();
     PutRequest put =
         PutRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8(prefix + url))
@@ -149,13 +139,13 @@ final class Registration {
     List<Member> all = new ArrayList<>();
     for (KeyValue kv : RangeResponse.parseFrom(answer).getKvsList()) {
       try {
-        Entry entry = JSON.fromJson(kv.getValue().toStringUtf8(), Entry.class);
-        About about = entry == null ? null : JSON.fromJson(entry.metadata(), About.class);
-        if (entry != null && entry.address() != null) {
-          String name = about == null || about.name() == null ? "" : about.name();
-          all.add(Member.newBuilder().setName(name).addClientURLs(entry.address()).build());
+        Map<String, @Nullable Object> entry = JsonReader.object(kv.getValue().toStringUtf8());
+        String metadata = JsonReader.text(entry, "metadata");
+        String name = metadata.isEmpty() ? "" : JsonReader.text(JsonReader.object(metadata), "name");
+        if (entry.get("addr") instanceof String address) {
+          all.add(Member.newBuilder().setName(name).addClientURLs(address).build());
         }
-      } catch (JsonSyntaxException strange) {
+      } catch (IOException strange) {
         LOG.atWarn().addKeyValue("key", kv.getKey().toStringUtf8()).log("passed over what is no proxy's address");
       }
     }

@@ -1,19 +1,15 @@
 package dev.kvorum.server.config;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
-import com.google.gson.Strictness;
-import com.google.gson.stream.JsonReader;
+import dev.kvorum.api.JsonReader;
 import dev.kvorum.env.GoQuote;
 import dev.kvorum.server.config.ServerConfig.Audit;
 import dev.kvorum.server.config.ServerConfig.LogRotation;
 import dev.kvorum.server.config.ServerConfig.Logging;
-import java.io.StringReader;
+import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Validates and reads the logging settings, which etcd checks first.
 final class LogSettings {
@@ -124,15 +120,10 @@ final class LogSettings {
   }
 
   private static LogRotation rotation(String json) throws ValueException {
-    JsonElement settings;
+    Map<String, @Nullable Object> fields;
     try {
-      JsonReader reader = new JsonReader(new StringReader(json));
-      reader.setStrictness(Strictness.STRICT);
-      settings = JsonParser.parseReader(reader);
-    } catch (JsonParseException e) {
-      throw new ValueException("improperly formatted log rotation config: not a JSON object");
-    }
-    if (!(settings instanceof JsonObject fields)) {
+      fields = JsonReader.object(json);
+    } catch (IOException e) {
       throw new ValueException("improperly formatted log rotation config: not a JSON object");
     }
     return new LogRotation(
@@ -143,35 +134,29 @@ final class LogSettings {
         bool(fields, "compress"));
   }
 
-  private static int number(JsonObject settings, String key) throws ValueException {
-    JsonElement value = settings.get(key);
-    if (value == null || value.isJsonNull()) {
-      return 0;
-    }
-    if (value instanceof JsonPrimitive primitive && primitive.isNumber()) {
-      return primitive.getAsInt();
-    }
-    throw wrongType(value, key, "int");
+  private static int number(Map<String, @Nullable Object> settings, String key) throws ValueException {
+    return switch (settings.get(key)) {
+      case null -> 0;
+      case JsonReader.Literal number -> (int) Double.parseDouble(number.text());
+      case Object other -> throw wrongType(other, key, "int");
+    };
   }
 
-  private static boolean bool(JsonObject settings, String key) throws ValueException {
-    JsonElement value = settings.get(key);
-    if (value == null || value.isJsonNull()) {
-      return false;
-    }
-    if (value instanceof JsonPrimitive primitive && primitive.isBoolean()) {
-      return primitive.getAsBoolean();
-    }
-    throw wrongType(value, key, "bool");
+  private static boolean bool(Map<String, @Nullable Object> settings, String key) throws ValueException {
+    return switch (settings.get(key)) {
+      case null -> false;
+      case Boolean flag -> flag;
+      case Object other -> throw wrongType(other, key, "bool");
+    };
   }
 
-  private static ValueException wrongType(JsonElement value, String key, String wanted) {
+  private static ValueException wrongType(Object value, String key, String wanted) {
     String found =
         switch (value) {
-          case JsonPrimitive p when p.isBoolean() -> "bool";
-          case JsonPrimitive p when p.isNumber() -> "number";
-          case JsonPrimitive ignored -> "string";
-          case JsonObject ignored -> "object";
+          case Boolean ignored -> "bool";
+          case JsonReader.Literal ignored -> "number";
+          case String ignored -> "string";
+          case Map<?, ?> ignored -> "object";
           default -> "array";
         };
     return new ValueException(

@@ -1,15 +1,13 @@
 package dev.kvorum.node.auth;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.JsonReader;
+import dev.kvorum.api.JsonWriter;
 import dev.kvorum.member.access.SignedTokens;
 import dev.kvorum.state.auth.Identity;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.Key;
@@ -45,13 +43,12 @@ record JwtTokens(
     if (signing == null) {
       throw EtcdException.of(EtcdError.JWT_VERIFY_ONLY);
     }
-    JsonObject header = new JsonObject();
-    header.addProperty("alg", method.text());
-    header.addProperty("typ", "JWT");
-    JsonObject claims = new JsonObject();
-    claims.addProperty("exp", clock.instant().getEpochSecond() + lifeSeconds);
-    claims.addProperty("revision", who.authRevision());
-    claims.addProperty("username", who.user());
+    JsonWriter header = new JsonWriter().text("alg", method.text()).text("typ", "JWT");
+    JsonWriter claims =
+        new JsonWriter()
+            .signed("exp", clock.instant().getEpochSecond() + lifeSeconds)
+            .signed("revision", who.authRevision())
+            .text("username", who.user());
     String signed = encoded(header) + "." + encoded(claims);
     try {
       return signed + "." + ENCODER.encodeToString(method.sign(signing, bytes(signed)));
@@ -60,8 +57,8 @@ record JwtTokens(
     }
   }
 
-  private static String encoded(JsonObject part) {
-    return ENCODER.encodeToString(bytes(part.toString()));
+  private static String encoded(JsonWriter part) {
+    return ENCODER.encodeToString(bytes(part.finish()));
   }
 
   private static byte[] bytes(String text) {
@@ -72,19 +69,19 @@ record JwtTokens(
   public @Nullable Identity verify(String token) {
     try {
       return verified(token);
-    } catch (IllegalArgumentException | JsonParseException | IllegalStateException | GeneralSecurityException e) {
+    } catch (IllegalArgumentException | IOException | GeneralSecurityException e) {
       LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to parse a JWT token");
       return null;
     }
   }
 
-  private @Nullable Identity verified(String token) throws GeneralSecurityException {
+  private @Nullable Identity verified(String token) throws GeneralSecurityException, IOException {
     String[] parts = token.split("\\.", -1);
     if (parts.length != PARTS) {
       return refused("token contains an invalid number of segments");
     }
     // the token must not choose its own algorithm
-    if (!(decoded(parts[0]).get("alg") instanceof JsonPrimitive alg) || !alg.getAsString().equals(method.text())) {
+    if (!method.text().equals(text(decoded(parts[0]), "alg"))) {
       return refused("invalid signing method");
     }
     if (!genuine.containsKey(token)) {
@@ -105,7 +102,7 @@ record JwtTokens(
     genuine.put(token, endSeconds);
   }
 
-  private @Nullable Identity identity(JsonObject claims) {
+  private @Nullable Identity identity(Map<String, String> claims) throws IOException {
     long now = clock.instant().getEpochSecond();
     if (now >= number(claims, "exp", Long.MAX_VALUE)) {
       return refused("token is expired");
@@ -113,21 +110,26 @@ record JwtTokens(
     if (now < number(claims, "nbf", 0)) {
       return refused("token is not valid yet");
     }
-    boolean isNamed = claims.get("username") instanceof JsonPrimitive name && name.isString();
+    String user = text(claims, "username");
     long revision = number(claims, "revision", 0);
-    return isNamed && revision > 0
-        ? new Identity(claims.get("username").getAsString(), revision)
-        : refused("it names no user, or no revision");
+    return user != null && revision > 0 ? new Identity(user, revision) : refused("it names no user, or no revision");
   }
 
-  private static long number(JsonObject claims, String name, long otherwise) {
-    JsonElement value = claims.get(name);
-    return value == null ? otherwise : (long) value.getAsDouble();
+  /// Null if the member is absent or no string.
+  private static @Nullable String text(Map<String, String> members, String name) throws IOException {
+    String json = members.get(name);
+    return json != null && json.startsWith("\"") ? JsonReader.unquote(json) : null;
   }
 
-  private static JsonObject decoded(String part) {
-    String json = new String(Base64.getUrlDecoder().decode(part), StandardCharsets.UTF_8);
-    return JsonParser.parseString(json).getAsJsonObject();
+  /// @throws NumberFormatException if the claim is no number
+  private static long number(Map<String, String> claims, String name, long otherwise) {
+    String json = claims.get(name);
+    return json == null ? otherwise : (long) Double.parseDouble(json);
+  }
+
+  /// The members of a header or of the claims, whose names are case-sensitive, with their values as JSON text.
+  private static Map<String, String> decoded(String part) throws IOException {
+    return JsonReader.rawMembers(new String(Base64.getUrlDecoder().decode(part), StandardCharsets.UTF_8));
   }
 
   private static @Nullable Identity refused(String why) {

@@ -3,7 +3,7 @@ package dev.kvorum.node.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.gson.JsonParser;
+import dev.kvorum.api.JsonReader;
 import dev.kvorum.member.access.SignedTokens;
 import dev.kvorum.state.auth.Identity;
 import dev.kvorum.testing.Tier;
@@ -149,7 +149,8 @@ class TokenOptionsTest {
   @ValueSource(strings = {
     "{}", "{\"username\":\"ann\"}", "{\"revision\":7}", "{\"username\":7,\"revision\":7}",
     "{\"username\":\"ann\",\"revision\":\"x\"}", "{\"username\":\"ann\",\"revision\":7,\"exp\":1}",
-    "{\"username\":\"ann\",\"revision\":7,\"nbf\":99999999999}", "null", "7"
+    "{\"username\":\"ann\",\"revision\":7,\"nbf\":99999999999}", "null", "7",
+    "{\"username\":\"ann\",\"revision\":7,\"exp\":null}", "{\"Username\":\"ann\",\"revision\":7}"
   })
   void signedNonsenseIsNobody(String claims) throws Exception {
     Path secret = Files.writeString(directory.resolve("secret"), "secret");
@@ -175,9 +176,9 @@ class TokenOptionsTest {
     assertThat(anHour).isBetween(now + 3600, after + 3600);
   }
 
-  private static long end(String token) {
+  private static long end(String token) throws IOException {
     String claims = new String(Base64.getUrlDecoder().decode(token.split("\\.")[1]), StandardCharsets.UTF_8);
-    return JsonParser.parseString(claims).getAsJsonObject().get("exp").getAsLong();
+    return JsonReader.signed(JsonReader.object(claims), "exp");
   }
 
   @ParameterizedTest

@@ -1,13 +1,14 @@
 package dev.kvorum.server.debug;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import dev.kvorum.api.GoJson;
+import dev.kvorum.api.JsonWriter;
 import dev.kvorum.env.NativeText;
 import dev.kvorum.member.Member;
 import dev.kvorum.server.config.Secrets;
 import dev.kvorum.server.metrics.ProcessMetrics;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
+import java.util.ArrayList;
 import java.util.List;
 
 /// `/debug/vars`, under the keys that Go's `expvar` and etcd have there.
@@ -20,39 +21,39 @@ final class Variables {
   }
 
   /// As it was typed, without the JVM's part and without passwords.
-  static JsonArray commandLine() {
+  static String commandLine() {
     List<String> words = NativeText.commandLine().stream().map(NativeText::printable).toList();
     String main = System.getProperty(DebugPages.MAIN_CLASS_PROPERTY);
-    JsonArray shown = new JsonArray();
+    List<String> shown = new ArrayList<>();
     if (main != null && words.contains(main)) {
       shown.add("etcd");
-      Secrets.hideInWords(words.subList(words.indexOf(main) + 1, words.size())).forEach(shown::add);
+      shown.addAll(Secrets.hideInWords(words.subList(words.indexOf(main) + 1, words.size())));
     }
-    return shown;
+    return GoJson.quoteAll(shown);
   }
 
   /// Of Go's names those that mean something in a JVM.
-  private static JsonObject memory() {
+  private static String memory() {
     MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
     long heap = memory.getHeapMemoryUsage().getUsed();
     long heapReserved = memory.getHeapMemoryUsage().getCommitted();
-    JsonObject stats = new JsonObject();
-    stats.addProperty("Alloc", heap);
-    stats.addProperty("Sys", heapReserved + memory.getNonHeapMemoryUsage().getCommitted());
-    stats.addProperty("HeapAlloc", heap);
-    stats.addProperty("HeapSys", heapReserved);
-    stats.addProperty("HeapIdle", heapReserved - heap);
-    stats.addProperty("HeapInuse", heap);
-    return stats;
+    return new JsonWriter()
+        .signed("Alloc", heap)
+        .signed("Sys", heapReserved + memory.getNonHeapMemoryUsage().getCommitted())
+        .signed("HeapAlloc", heap)
+        .signed("HeapSys", heapReserved)
+        .signed("HeapIdle", heapReserved - heap)
+        .signed("HeapInuse", heap)
+        .finish();
   }
 
-  private static JsonObject raft(Member member) {
-    JsonObject status = new JsonObject();
-    status.addProperty("id", Long.toHexString(member.memberId()));
-    status.addProperty("term", member.raftTerm());
-    status.addProperty("commit", member.committedIndex());
-    status.addProperty("applied", member.appliedIndex());
-    status.addProperty("raftState", member.isLeader() ? "StateLeader" : "StateFollower");
-    return status;
+  private static String raft(Member member) {
+    return new JsonWriter()
+        .text("id", Long.toHexString(member.memberId()))
+        .signed("term", member.raftTerm())
+        .signed("commit", member.committedIndex())
+        .signed("applied", member.appliedIndex())
+        .text("raftState", member.isLeader() ? "StateLeader" : "StateFollower")
+        .finish();
   }
 }

@@ -3,6 +3,7 @@ package dev.kvorum.server.gateway;
 import com.google.protobuf.Descriptors.Descriptor;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.JsonGrammar;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -36,7 +37,7 @@ final class JsonValues {
   /// @throws EtcdException when what comes is no JSON, or no such message
   byte @Nullable [] next() {
     int from = unread.readerIndex() + grammar.unfinishedTokenBytes();
-    int last = unread.forEachByte(from, unread.writerIndex() - from, grammar);
+    int last = unread.forEachByte(from, unread.writerIndex() - from, grammar::process);
     if (last >= 0) {
       return finish(last + 1);
     }

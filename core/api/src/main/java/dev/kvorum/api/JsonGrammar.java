@@ -1,14 +1,12 @@
-package dev.kvorum.server.gateway;
+package dev.kvorum.api;
 
-import dev.kvorum.api.EtcdException;
-import dev.kvorum.api.GrpcCode;
-import io.netty.util.ByteProcessor;
 import java.util.BitSet;
 
 /// An incremental JSON scanner, which finds the end of the first value across any number of chunks.
 ///
-/// A request stream has no other delimiter. Invalid JSON is refused with the messages of Go's `encoding/json`.
-final class JsonGrammar implements ByteProcessor {
+/// A request stream of the gateway has no other delimiter. Invalid JSON is refused with an [EtcdException] that has the
+/// message of Go's `encoding/json`. [JsonTokens] reads the text that has passed.
+public final class JsonGrammar {
   /// As in Go.
   private static final int DEPTH_MAX = 10_000;
 
@@ -33,7 +31,7 @@ final class JsonGrammar implements ByteProcessor {
     EXPONENT("in exponent of numeric literal"),
     SIGN("in exponent of numeric literal"),
     EXPONENT_DIGITS(""),
-    END("");
+    END("after top-level value");
 
     private final String complaint;
 
@@ -63,29 +61,43 @@ final class JsonGrammar implements ByteProcessor {
   private int wordAt;
   private int unfinishedTokenBytes;
 
+  /// Requires that `json` is one value, with nothing but blanks around it.
+  static void checkDocument(byte[] json) {
+    JsonGrammar grammar = new JsonGrammar();
+    for (byte next : json) {
+      boolean mayBeBehind = grammar.place == Place.END || grammar.mayEnd();
+      boolean hasEnded = grammar.place == Place.END || !grammar.process(next);
+      if (mayBeBehind && hasEnded && !isBlank(next)) {
+        throw grammar.unexpected(next & 0xff);
+      }
+    }
+    if (grammar.place != Place.END && !grammar.mayEnd()) {
+      throw EtcdException.of(GrpcCode.INVALID_ARGUMENT, "unexpected end of JSON input");
+    }
+  }
+
   /// Whether anything but blanks has come.
-  boolean hasBegun() {
+  public boolean hasBegun() {
     return begun;
   }
 
   /// Whether the text may end here. Only a number has no closing character.
-  boolean mayEnd() {
+  public boolean mayEnd() {
     return depth == 0 && place.isWholeNumber();
   }
 
   /// How many of the last bytes belong to a token that may go on.
-  int unfinishedTokenBytes() {
+  public int unfinishedTokenBytes() {
     return unfinishedTokenBytes;
   }
 
   /// Consumes the next byte.
   ///
   /// @return false at the value's last byte; for a number, at the byte after it
-  @Override
   public boolean process(byte next) {
     int c = next & 0xff;
     if (place.isBetweenTokens()) {
-      if (c == ' ' || c == '\n' || c == '\r' || c == '\t') {
+      if (isBlank(c)) {
         return true;
       }
       begun = true;
@@ -259,10 +271,13 @@ final class JsonGrammar implements ByteProcessor {
 
   /// The byte that ends a number belongs to what comes next.
   private void behindNumber(int c) {
-    boolean blank = c == ' ' || c == '\n' || c == '\r' || c == '\t';
-    if (place != Place.END && !blank) {
+    if (place != Place.END && !isBlank(c)) {
       token(c);
     }
+  }
+
+  private static boolean isBlank(int c) {
+    return c == ' ' || c == '\n' || c == '\r' || c == '\t';
   }
 
   private static boolean isDigit(int c) {

@@ -1,13 +1,13 @@
-package dev.kvorum.server.gateway;
+package dev.kvorum.api;
 
-import com.google.gson.JsonParser;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.MalformedInputException;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 
 /// Reads a text that is known to be JSON ([JsonGrammar]) token by token, and knows where each stands.
-final class JsonTokens {
+public final class JsonTokens {
   private static final byte[] NOTHING = {};
 
   private byte[] json = NOTHING;
@@ -18,7 +18,7 @@ final class JsonTokens {
   private long line;
   private long column = 1;
 
-  enum Kind {
+  public enum Kind {
     OBJECT,
     OBJECT_END,
     ARRAY,
@@ -30,19 +30,19 @@ final class JsonTokens {
   }
 
   /// Goes on with the next part of the text, which consists of whole tokens.
-  void continueWith(byte[] part, int from, int to) {
+  public void continueWith(byte[] part, int from, int to) {
     json = part;
     start = from;
     end = from;
     limit = to;
   }
 
-  void release() {
+  public void release() {
     continueWith(NOTHING, 0, 0);
   }
 
   /// Leaves the current token, and tells whether this part has another one.
-  boolean hasNext() {
+  public boolean hasNext() {
     for (; start < end || start < limit && isBetween(json[start]); start++) {
       if (line > 0 && json[start] == '\n') {
         line++;
@@ -56,7 +56,7 @@ final class JsonTokens {
   }
 
   /// Reads the token that [#hasNext] has found.
-  Kind next() {
+  public Kind next() {
     line = Math.max(line, 1);
     return switch (json[end++]) {
       case '{' -> Kind.OBJECT;
@@ -93,28 +93,62 @@ final class JsonTokens {
   }
 
   /// The token as it was written.
-  String raw() {
-    return new String(json, start, end - start, StandardCharsets.UTF_8);
+  public String raw() {
+    return rawFrom(start);
+  }
+
+  /// Where the token begins in this part.
+  int start() {
+    return start;
+  }
+
+  /// The text from `from` to the end of the token.
+  String rawFrom(int from) {
+    return new String(json, from, end - from, StandardCharsets.UTF_8);
   }
 
   /// The value of a string token.
   ///
   /// @throws CharacterCodingException when it is not UTF-8, or has an unpaired surrogate
-  String text() throws CharacterCodingException {
+  public String text() throws CharacterCodingException {
     ByteBuffer quoted = ByteBuffer.wrap(json, start, end - start);
     String text = StandardCharsets.UTF_8.newDecoder().decode(quoted).toString();
-    if (text.indexOf('\\') < 0) {
-      return text.substring(1, text.length() - 1);
-    }
-    String meant = JsonParser.parseString(text).getAsString();
-    if (!StandardCharsets.UTF_8.newEncoder().canEncode(meant)) {
+    String meant = unescape(text);
+    if (text.indexOf('\\') >= 0 && !StandardCharsets.UTF_8.newEncoder().canEncode(meant)) {
       throw new MalformedInputException(text.length());
     }
     return meant;
   }
 
+  /// The value of the string token `quoted`. It may have an unpaired surrogate.
+  static String unescape(String quoted) {
+    int closing = quoted.length() - 1;
+    int escape = quoted.indexOf('\\');
+    if (escape < 0) {
+      return quoted.substring(1, closing);
+    }
+    StringBuilder value = new StringBuilder(closing);
+    int from = 1;
+    for (; escape >= 0; escape = quoted.indexOf('\\', from)) {
+      char letter = quoted.charAt(escape + 1);
+      value.append(quoted, from, escape);
+      from = escape + (letter == 'u' ? 6 : 2);
+      value.append(
+          switch (letter) {
+            case 'b' -> '\b';
+            case 'f' -> '\f';
+            case 'n' -> '\n';
+            case 'r' -> '\r';
+            case 't' -> '\t';
+            case 'u' -> (char) HexFormat.fromHexDigits(quoted, escape + 2, from);
+            default -> letter;
+          });
+    }
+    return value.append(quoted, from, closing).toString();
+  }
+
   /// Where the token stands, for people: counted from the first one.
-  String position() {
+  public String position() {
     return "(line " + line + ":" + column + ")";
   }
 }
