@@ -36,6 +36,7 @@
     <dependency>
       <groupId>dev.kvorum</groupId>
       <artifactId>testing</artifactId>
+      <scope>compile</scope>
     </dependency>
   </dependencies>
 

@@ -60,6 +60,7 @@
     <dependency>
       <groupId>dev.kvorum</groupId>
       <artifactId>testing</artifactId>
+      <scope>compile</scope>
     </dependency>
   </dependencies>
   <build>

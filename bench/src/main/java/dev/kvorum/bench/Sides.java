@@ -54,7 +54,10 @@ record Sides(@Nullable Path ours, @Nullable Path other, Site site) {
         only.equals("ours") || against.isEmpty() ? null : program(against, null),
         new Site(
             Path.of(arguments.text("--data-dir", root.resolve("bench/target/data").toString())).toAbsolutePath(),
-            Conditions.parse((option, min, max) -> arguments.number(option, 0, min, max))));
+            new Conditions(
+                arguments.number("--rtt", 0, 0, 1_000),
+                arguments.number("--client-rtt", 0, 0, 1_000),
+                arguments.number("--memory", 0, 128, 1 << 20))));
   }
 
   /// Checked before any server is started: the other one's turn may be minutes away.

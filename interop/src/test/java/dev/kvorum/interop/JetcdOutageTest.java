@@ -2,12 +2,12 @@ package dev.kvorum.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Conditions;
 import dev.kvorum.rig.Host;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.LongTier;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;

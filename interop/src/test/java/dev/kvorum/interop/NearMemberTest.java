@@ -6,13 +6,13 @@ import dev.kvorum.client.Etcd;
 import dev.kvorum.client.Event;
 import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.Watch;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Conditions;
 import dev.kvorum.rig.Host;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
 import dev.kvorum.rig.Relay;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.LongTier;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -86,7 +86,7 @@ class NearMemberTest {
           Relay second = new Relay(other.listenPort().port(), FAR);
           Etcd writer = Etcd.connect(leader.clientUrl());
           Etcd etcd = Etcd.connect("127.0.0.1:" + first.port(), "127.0.0.1:" + second.port(), near.clientUrl())) {
-        Await.until("the near member gets all calls", Await.LONG, () -> calledMembers(etcd).equals(Set.of(near.id())));
+        Await.until("the near member gets all calls", () -> calledMembers(etcd).equals(Set.of(near.id())));
         try (Watch watch = etcd.watch(KeyRange.prefix("key"))) {
           expectEvents(writer, watch);
 
@@ -96,7 +96,7 @@ class NearMemberTest {
             etcd.keys().put("other", "value");
           }
 
-          Await.until("the calls return", Await.LONG, () -> calledMembers(etcd).equals(Set.of(near.id())));
+          Await.until("the calls return", () -> calledMembers(etcd).equals(Set.of(near.id())));
           expectEvents(writer, watch);
           assertThat(etcd.keys().get("other").orElseThrow().version()).isOne();
         }

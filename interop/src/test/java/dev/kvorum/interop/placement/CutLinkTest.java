@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.KVGrpc;
 import dev.kvorum.api.etcdserverpb.PutRequest;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.Conditions;
 import dev.kvorum.rig.Network;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.Repository;
 import io.grpc.StatusRuntimeException;
@@ -45,7 +45,7 @@ class CutLinkTest {
       List<Node> followers = cluster.nodes().stream().filter(node -> !node.equals(leader)).toList();
       Node stranded = followers.getFirst();
       Node third = followers.getLast();
-      Await.until("the follower takes a write", Await.LONG, () -> takesWrite(stranded));
+      Await.until("the follower takes a write", () -> takesWrite(stranded));
 
       network.cut(leader.host(), stranded.host());
       long cutNanos = System.nanoTime();
@@ -54,10 +54,10 @@ class CutLinkTest {
       Await.until("the follower takes a write again", Duration.ofSeconds(15), () -> takesWrite(stranded));
       System.out.printf("the cut link is masked after %.1f s%n", (System.nanoTime() - cutNanos) / 1e9);
       assertThat(cluster.leader()).isEqualTo(third);
-      cluster.nodes().forEach(node -> Await.until(node + " takes a write", Await.LONG, () -> takesWrite(node)));
+      cluster.nodes().forEach(node -> Await.until(node + " takes a write", () -> takesWrite(node)));
       assertThat(metrics(leader)).contains("kvorum_leader_transfers_total{reason=\"cut_link\"} 1\n");
       for (Node node : cluster.nodes()) {
-        Await.until("doctor finds the link at " + node, Await.LONG, () -> doctor(node).contains("link-cut: "));
+        Await.until("doctor finds the link at " + node, () -> doctor(node).contains("link-cut: "));
         String output = doctor(node);
         System.out.println(output);
         assertThat(output)
@@ -66,7 +66,7 @@ class CutLinkTest {
       }
 
       network.heal();
-      Await.until("doctor finds nothing", Await.LONG, () -> doctor(third).contains("No findings"));
+      Await.until("doctor finds nothing", () -> doctor(third).contains("No findings"));
       assertThat(cluster.leader()).isEqualTo(third);
     }
   }

@@ -3,12 +3,12 @@ package dev.kvorum.interop.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.interop.RealPrograms;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Conditions;
 import dev.kvorum.rig.Host;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.LongTier;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,7 +47,7 @@ class LeaderPriorityTest {
   }
 
   private static void awaitLeader(Cluster cluster, Node node) {
-    Await.until(node + " leads", Await.LONG, () -> node.equals(cluster.leaderNow()));
+    Await.until(node + " leads", () -> node.equals(cluster.leaderNow()));
   }
 
   private static long term(Node node) {

@@ -12,8 +12,8 @@ import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.PutResponse;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Node;
+import dev.kvorum.testing.Await;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Queue;
@@ -54,7 +54,7 @@ final class PacedLoad implements AutoCloseable {
 
   private void send(long intervalNanos) {
     for (long dueNanos = System.nanoTime(); !isStopped; dueNanos += intervalNanos) {
-      Await.until("requests end", Await.LONG, () -> inFlight.get() < IN_FLIGHT_MAX);
+      Await.until("requests end", () -> inFlight.get() < IN_FLIGHT_MAX);
       dueNanos = Math.max(dueNanos, System.nanoTime() - CATCH_UP_NANOS_MAX);
       Await.pause(dueNanos - System.nanoTime());
       long number = puts.getAndIncrement();
@@ -133,7 +133,7 @@ final class PacedLoad implements AutoCloseable {
   void awaitPuts(int count) {
     requireNoFailure();
     long target = puts.get() + count;
-    Await.until(count + " more puts are sent", Await.LONG, () -> puts.get() >= target);
+    Await.until(count + " more puts are sent", () -> puts.get() >= target);
   }
 
   long puts() {
@@ -147,7 +147,7 @@ final class PacedLoad implements AutoCloseable {
   /// Ends the load, and checks that no request has failed and that each put was applied once.
   void verify() {
     close();
-    Await.until("all requests have ended", Await.LONG, () -> inFlight.get() == 0);
+    Await.until("all requests have ended", () -> inFlight.get() == 0);
     System.out.printf(
         "%,d puts, %,d failed requests, the slowest request took %,d ms%n",
         puts.get(), failures.size(), TimeUnit.NANOSECONDS.toMillis(slowestNanos.get()));
@@ -169,6 +169,6 @@ final class PacedLoad implements AutoCloseable {
   @Override
   public void close() {
     isStopped = true;
-    Await.until("the load has stopped", Await.LONG, () -> !sender.isAlive());
+    Await.until("the load has stopped", () -> !sender.isAlive());
   }
 }

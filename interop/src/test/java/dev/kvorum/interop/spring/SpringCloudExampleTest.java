@@ -12,10 +12,10 @@ import dev.kvorum.interop.RealPrograms;
 import dev.kvorum.interop.spring.ExampleService.Run;
 import dev.kvorum.interop.spring.SteadyCalls.Answer;
 import dev.kvorum.recipes.ServiceRegistration;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.Repository;
 import java.net.InetAddress;
@@ -92,7 +92,7 @@ class SpringCloudExampleTest {
       killTheLeader(etcd);
       killTheLeader(etcd);
       try (SteadyCalls calls = new SteadyCalls(offer)) {
-        Await.until("20 answers", Await.LONG, () -> calls.answerCount() >= 20);
+        Await.until("20 answers", () -> calls.answerCount() >= 20);
         assertThat(calls.failures()).isEmpty();
       }
       awaitWorkingLeader(etcd).stop();
@@ -111,7 +111,7 @@ class SpringCloudExampleTest {
 
   private ExampleService awaitWorkingLeader(Etcd etcd) {
     List<ExampleService> found = new ArrayList<>();
-    Await.until("a leader runs the job", Await.LONG, () -> {
+    Await.until("a leader runs the job", () -> {
       String id = etcd.election("leaders/prices").leader().map(leader -> leader.text()).orElse("");
       started.stream().filter(each -> each.name().equals(id) && each.isUp()).forEach(found::add);
       return !found.isEmpty();
@@ -188,7 +188,7 @@ class SpringCloudExampleTest {
   private static void awaitAnswersWithout(String part, SteadyCalls calls) {
     long start = System.nanoTime();
     Await.until(
-        "30 answers without '" + part + "'", Await.LONG,
+        "30 answers without '" + part + "'",
         () -> calls.since(start).stream().takeWhile(answer -> !answer.text().contains(part)).count() >= 30);
   }
 }

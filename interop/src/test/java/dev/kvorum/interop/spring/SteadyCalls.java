@@ -1,6 +1,6 @@
 package dev.kvorum.interop.spring;
 
-import dev.kvorum.rig.Await;
+import dev.kvorum.testing.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -46,7 +46,7 @@ final class SteadyCalls implements AutoCloseable {
   void awaitAnswer(String part) {
     long start = System.nanoTime();
     Await.until(
-        "an answer with '" + part + "'", Await.LONG,
+        "an answer with '" + part + "'",
         () -> since(start).stream().anyMatch(answer -> answer.text().contains(part)));
   }
 

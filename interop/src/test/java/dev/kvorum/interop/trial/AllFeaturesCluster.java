@@ -9,12 +9,12 @@ import dev.kvorum.api.etcdserverpb.MemberListRequest;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.interop.RealPrograms;
 import dev.kvorum.interop.SelfSigned;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Conditions;
 import dev.kvorum.rig.Host;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -181,7 +181,6 @@ final class AllFeaturesCluster implements AutoCloseable {
     long begunNanos = System.nanoTime();
     Await.until(
         "the leader has shipped its log",
-        Await.LONG,
         () -> {
           Await.pause(POLL_NANOS);
           Node node = cluster.leader();

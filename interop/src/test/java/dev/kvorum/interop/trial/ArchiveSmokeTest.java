@@ -3,11 +3,11 @@ package dev.kvorum.interop.trial;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.interop.RealPrograms;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
+import dev.kvorum.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

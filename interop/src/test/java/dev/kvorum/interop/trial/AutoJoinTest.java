@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.interop.SelfSigned;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.Tier;
@@ -75,7 +75,6 @@ class AutoJoinTest {
       AtomicInteger calls = new AtomicInteger();
       Await.until(
           "twelve calls have timed out",
-          Await.LONG,
           () -> {
             try (Socket _ = new Socket(peerUrl.getHost(), peerUrl.getPort())) {
               Await.pause(FOUNDING_NANOS / 10);

@@ -1,8 +1,8 @@
 package dev.kvorum.interop.trial;
 
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Node;
+import dev.kvorum.testing.Await;
 import io.grpc.StatusRuntimeException;
 import java.net.URI;
 import java.util.SplittableRandom;
@@ -38,7 +38,7 @@ record BackupFaults(Cluster cluster, FaultyStore store, SampledLoad load) {
     }
     for (int i = 0; i <= BUFFER_BYTES / LARGE_VALUE_BYTES; i++) {
       String key = "large" + i;
-      Await.until("a put succeeds during the outage", Await.LONG, () -> putLarge(key, random));
+      Await.until("a put succeeds during the outage", () -> putLarge(key, random));
     }
     load.awaitSamples(2);
     for (Node node : cluster.nodes()) {
@@ -107,7 +107,6 @@ record BackupFaults(Cluster cluster, FaultyStore store, SampledLoad load) {
   private static void await(String what, BooleanSupplier condition) {
     Await.until(
         what,
-        Await.LONG,
         () -> {
           Await.pause(POLL_NANOS);
           return condition.getAsBoolean();

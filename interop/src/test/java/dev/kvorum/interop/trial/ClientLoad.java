@@ -15,11 +15,11 @@ import dev.kvorum.client.TxnResult;
 import dev.kvorum.client.Watch;
 import dev.kvorum.client.WatchRequest;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Node;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.client.Watching;
+import dev.kvorum.testing.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -167,7 +167,6 @@ final class ClientLoad implements AutoCloseable {
     long goal = seen + count;
     Await.until(
         "the client has written, and told, " + count + " times more",
-        Await.LONG,
         () -> {
           goOn(1);
           return seen >= goal;
@@ -194,7 +193,6 @@ final class ClientLoad implements AutoCloseable {
     long[] last = {0};
     Await.until(
         "nothing changes any more, and the watcher knows all",
-        Await.LONG,
         () -> {
           GetResult read = history.get(USERS, etcd.keys(), "k00");
           last[0] = read == null ? 0 : read.revision();
@@ -206,7 +204,7 @@ final class ClientLoad implements AutoCloseable {
     watching.streams().getFirst().responses().removeIf(response -> response.getHeader().getRevision() > last[0]);
     leases.forEach(
         (key, lease) -> {
-          Await.until("the doubt about " + key + " ends", Await.LONG, () -> lease.hold() != Lease.Hold.DOUBTFUL);
+          Await.until("the doubt about " + key + " ends", () -> lease.hold() != Lease.Hold.DOUBTFUL);
           if (lease.hold() != Lease.Hold.SURE || etcd.keys().get(key).isEmpty()) {
             throw new Finding.Found("leases live", key + " is " + lease.hold());
           }

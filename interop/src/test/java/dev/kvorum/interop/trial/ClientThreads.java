@@ -1,7 +1,7 @@
 package dev.kvorum.interop.trial;
 
 import dev.kvorum.client.RequestException;
-import dev.kvorum.rig.Await;
+import dev.kvorum.testing.Await;
 import io.grpc.StatusRuntimeException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -65,7 +65,6 @@ final class ClientThreads implements AutoCloseable {
             (kind, before) ->
                 Await.until(
                     "the clients have more " + kind,
-                    Await.LONG,
                     () -> {
                       requireNothingFound();
                       return steps().getOrDefault(kind, 0L) > before;
@@ -83,7 +82,7 @@ final class ClientThreads implements AutoCloseable {
   /// Lets each client finish its step.
   void finish() {
     close();
-    Await.until("the clients have ended", Await.LONG, () -> threads.stream().noneMatch(Thread::isAlive));
+    Await.until("the clients have ended", () -> threads.stream().noneMatch(Thread::isAlive));
     requireNothingFound();
   }
 

@@ -3,12 +3,12 @@ package dev.kvorum.interop.trial;
 import dev.kvorum.api.etcdserverpb.CompactionRequest;
 import dev.kvorum.api.etcdserverpb.KVGrpc;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Host;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.RigException;
 import dev.kvorum.sim.Finding;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Ports;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -79,7 +79,7 @@ final class Crashes implements Trial {
       for (int round = 1; round <= times; round++) {
         try {
           returnNanos.add(play(round));
-        } catch (Finding.Found | RigException e) {
+        } catch (Finding.Found | RigException | Await.Timeout e) {
           throw new Finding.Found("round " + round, String.valueOf(e.getMessage()));
         }
         if (round % ROUNDS_PER_PROGRESS_LINE == 0) {
@@ -114,7 +114,7 @@ final class Crashes implements Trial {
       writer.awaitRevisions(1);
       long revision = writer.revision();
       for (Node node : cluster.nodes()) {
-        Await.until(node + " reaches revision " + revision, Await.LONG, () -> hasReached(node, revision));
+        Await.until(node + " reaches revision " + revision, () -> hasReached(node, revision));
       }
       long tookNanos = System.nanoTime() - startNanos;
       Verdict.equalHashes(cluster, revision);
@@ -132,7 +132,7 @@ final class Crashes implements Trial {
             .hide(
                 () -> {
                   send(failpoints, request);
-                  Await.until(node + " ends at the failpoint", Await.LONG, node::hasEnded);
+                  Await.until(node + " ends at the failpoint", node::hasEnded);
                 });
       } catch (IOException e) {
         throw new Finding.Found("runs", node + " has no failpoints: " + e + "\n" + node.logTail());

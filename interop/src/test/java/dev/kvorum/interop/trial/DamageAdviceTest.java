@@ -2,9 +2,9 @@ package dev.kvorum.interop.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.LongTier;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -45,11 +45,11 @@ class DamageAdviceTest {
         out.write('9');
       }
     }
-    Await.until("a finding", Await.LONG, () -> !advice(node).isEmpty());
+    Await.until("a finding", () -> !advice(node).isEmpty());
     String running = advice(node).getFirst();
     node.stop();
     node.start();
-    Await.until("a finding at the start", Await.LONG, () -> !advice(node).isEmpty());
+    Await.until("a finding at the start", () -> !advice(node).isEmpty());
     node.kill();
     assertThat(advice(node).getFirst()).isEqualTo(running).contains("the only member");
     return running;

@@ -2,10 +2,10 @@ package dev.kvorum.interop.trial;
 
 import dev.kvorum.api.etcdserverpb.DowngradeRequest.DowngradeAction;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
+import dev.kvorum.testing.Await;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -73,7 +73,6 @@ final class Downgrades implements Trial {
   private static void await(String what, Cluster cluster, Predicate<StatusResponse> isSo) {
     Await.until(
         what,
-        Await.LONG,
         () -> cluster.nodes().stream().map(Node::status).allMatch(status -> status != null && isSo.test(status)));
   }
 }

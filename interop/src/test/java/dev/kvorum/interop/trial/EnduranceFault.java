@@ -1,10 +1,10 @@
 package dev.kvorum.interop.trial;
 
 import dev.kvorum.client.Etcd;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.ClientPort;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.TrustAll;
+import dev.kvorum.testing.Await;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
@@ -79,7 +79,6 @@ enum EnduranceFault {
     SSLSocketFactory sockets = TrustAll.context().getSocketFactory();
     Await.until(
         node + " shows the new certificate",
-        Await.LONG,
         () -> {
           try (var socket = (SSLSocket) sockets.createSocket(port.address(), port.port())) {
             socket.setSoTimeout(10_000);

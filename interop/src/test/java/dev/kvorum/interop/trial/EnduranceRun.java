@@ -2,9 +2,9 @@ package dev.kvorum.interop.trial;
 
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.KeyRange;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Node;
 import dev.kvorum.sim.Finding;
+import dev.kvorum.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -204,7 +204,7 @@ final class EnduranceRun {
     var _ = Verdict.equalHashes(members.cluster(), revision);
     ServedState last = ServedState.read(Logins.withDeadline(members.steady().channel()));
     BackupTool tool = new BackupTool(stage.program().executable().resolveSibling("etcdutl"), members.store());
-    Await.until("the backup has the last write", Await.LONG, () -> tool.list().getLast().covers(revision));
+    Await.until("the backup has the last write", () -> tool.list().getLast().covers(revision));
     members.nodes().forEach(Node::stop); // or the retention deletes objects that the tool has listed
     var _ = tool.verify();
     new RestoreChecks(stage, tool).requireServedByKvorum(last);

@@ -1,9 +1,9 @@
 package dev.kvorum.interop.trial;
 
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Host;
 import dev.kvorum.rig.Node;
+import dev.kvorum.testing.Await;
 import java.io.File;
 import java.io.FileFilter;
 import java.io.IOException;
@@ -75,7 +75,7 @@ record FaultyFileStore(Path link, Path root, Path keyFile) implements FaultyStor
     List<File> old = List.of(snapshots.listFiles());
     FileFilter isPartial = file -> file.getName().endsWith(".upload") && file.length() > 0 && !old.contains(file);
     for (int attempt = 0; attempt < 20; attempt++) {
-      Await.until("a snapshot is uploaded", Await.LONG, () -> snapshots.listFiles(isPartial).length > 0);
+      Await.until("a snapshot is uploaded", () -> snapshots.listFiles(isPartial).length > 0);
       Node leader = cluster.leader();
       leader.pause();
       if (snapshots.listFiles(isPartial).length > 0) {

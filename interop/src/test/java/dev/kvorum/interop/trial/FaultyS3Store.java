@@ -2,12 +2,12 @@ package dev.kvorum.interop.trial;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.Host;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Relay;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.S3Server;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -121,7 +121,7 @@ final class FaultyS3Store implements FaultyStore {
   public Node killDuringUpload(Cluster cluster) {
     hasCutUpload = false;
     cutsUploads = true;
-    Await.until("a snapshot is uploaded", Await.LONG, () -> hasCutUpload);
+    Await.until("a snapshot is uploaded", () -> hasCutUpload);
     cutsUploads = false;
     Node leader = cluster.leader();
     leader.kill();

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.PutRequest;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
+import dev.kvorum.testing.Await;
 import java.util.SplittableRandom;
 
 /// Makes the features of an [AllFeaturesCluster] act under load, so that they leave their files and log entries.
@@ -25,7 +25,7 @@ record FeatureUse(AllFeaturesCluster members, Load load) {
     members.awaitBackup();
     preferred.stop();
     members.start(preferred, Program.underTest(), flags -> flags);
-    Await.until(preferred + " leads by priority", Await.LONG, () -> preferred.equals(members.cluster().leaderNow()));
+    Await.until(preferred + " leads by priority", () -> preferred.equals(members.cluster().leaderNow()));
     load.requireEqualMembers();
   }
 
@@ -33,7 +33,6 @@ record FeatureUse(AllFeaturesCluster members, Load load) {
     load.requireEqualMembers();
     Await.until(
         node + " refuses a second key",
-        Await.LONG,
         () -> {
           assertThat(put(node, AllFeaturesCluster.LIMITED_PREFIX + "refused", 0)).isFalse();
           return load.history().error(CLIENT).contains("quota exceeded");
@@ -63,20 +62,17 @@ record FeatureUse(AllFeaturesCluster members, Load load) {
     load.awaitWrites(100); // the watchers pass that revision
     Await.until(
         "the database is full",
-        Await.LONG,
         () -> !put(node, "large", LARGE_BYTES) && load.history().error(CLIENT).contains("database space exceeded"));
     members.etcdctl("compaction --physical " + revision);
     putUntilAcknowledged(node, "large", 0);
     Await.until(
         "a voter reports the cleared alarm",
-        Await.LONG,
         () -> members.voters().stream().anyMatch(voter -> members.reports(voter).count("alarm_cleared") > 0));
   }
 
   void putUntilAcknowledged(Node node, String key, int paddingBytes) {
     Await.until(
         node + " stores " + key,
-        Await.LONG,
         () -> {
           Await.pause(100_000_000);
           return put(node, key, paddingBytes);

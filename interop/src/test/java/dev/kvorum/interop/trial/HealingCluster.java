@@ -4,7 +4,6 @@ import dev.kvorum.api.etcdserverpb.Member;
 import dev.kvorum.api.etcdserverpb.MemberListRequest;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
 import dev.kvorum.interop.SelfSigned;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.Conditions;
@@ -13,6 +12,7 @@ import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
 import dev.kvorum.rig.RigException;
 import dev.kvorum.sim.Finding;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Ports;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
@@ -131,13 +131,12 @@ final class HealingCluster implements AutoCloseable {
     try {
       Await.until(
           what,
-          Await.LONG,
           () -> {
             Await.pause(POLL_NANOS);
             cluster.nodes().forEach(Node::requireNotEnded);
             return condition.getAsBoolean();
           });
-    } catch (RigException e) {
+    } catch (RigException | Await.Timeout e) {
       StringBuilder message = new StringBuilder(String.valueOf(e.getMessage()));
       for (Node node : cluster.nodes()) {
         message.append("%n%s: %s".formatted(node, reports(node).get("/readyz")));

@@ -1,8 +1,8 @@
 package dev.kvorum.interop.trial;
 
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.Node;
+import dev.kvorum.testing.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -68,11 +68,10 @@ record HealingReports(Node node, int metricsPort) {
     for (Path file : List.of(node.log(), auditLog())) {
       Await.until(
           file + " has the step " + step + ": " + why,
-          Await.LONG,
           () -> stepsIn(file).stream().anyMatch(each -> each.name().equals(step) && each.why().contains(why)));
     }
     String series = "kvorum_healing_steps_total{step=\"" + step + "\"}";
-    Await.until(node + " counts " + series, Await.LONG, () -> metric(series) > 0);
+    Await.until(node + " counts " + series, () -> metric(series) > 0);
   }
 
   /// NaN if the member does not answer, or has no such series.

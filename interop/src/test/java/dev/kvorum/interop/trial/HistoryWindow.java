@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.DeleteRangeRequest;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Node;
 import dev.kvorum.sim.model.Answer;
+import dev.kvorum.testing.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,8 +60,7 @@ final class HistoryWindow implements AutoCloseable {
     long end =
         untilAnswered(() -> history.put(JUDGE, node, last.setValue(history.freshValue(JUDGE)).build(), 5_000))
             .revision();
-    Await.until(
-        "watchers get revision " + end, Await.LONG, () -> watchers.stream().allMatch(each -> each.seen() >= end));
+    Await.until("watchers get revision " + end, () -> watchers.stream().allMatch(each -> each.seen() >= end));
     isWatching = false;
     listeners.finish();
     return PrefixRevisions.judge(history.operations(), watchers.stream().map(Watcher::watching).toList(), end);
@@ -73,7 +72,7 @@ final class HistoryWindow implements AutoCloseable {
 
   private Answer untilAnswered(Supplier<@Nullable Answer> request) {
     Answer[] answer = new Answer[1];
-    Await.until(node + " answers", Await.LONG, () -> (answer[0] = request.get()) != null);
+    Await.until(node + " answers", () -> (answer[0] = request.get()) != null);
     return answer[0];
   }
 

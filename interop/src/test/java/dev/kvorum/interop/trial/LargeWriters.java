@@ -2,9 +2,9 @@ package dev.kvorum.interop.trial;
 
 import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.PutRequest;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.StalledClients;
+import dev.kvorum.testing.Await;
 import io.grpc.ManagedChannel;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;

@@ -3,12 +3,12 @@ package dev.kvorum.interop.trial;
 import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Node;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.client.Memory.KeyHash;
 import dev.kvorum.sim.model.Answer;
+import dev.kvorum.testing.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -67,8 +67,7 @@ final class Load implements AutoCloseable {
     for (int i = 0; i < WATCHERS; i++) {
       load.begin(new Watcher("watcher" + i, "", 1, cluster, random.split()));
     }
-    Await.until(
-        "each lease holds its key", Await.LONG, () -> load.leases.stream().allMatch(LeaseHolder::isHolding));
+    Await.until("each lease holds its key", () -> load.leases.stream().allMatch(LeaseHolder::isHolding));
     return load;
   }
 
@@ -158,7 +157,6 @@ final class Load implements AutoCloseable {
     long goal = watchers.getFirst().seen() + count;
     Await.until(
         count + " writes are made",
-        Await.LONG,
         () -> {
           requireNothingFound();
           return watchers.getFirst().seen() >= goal;
@@ -191,7 +189,6 @@ final class Load implements AutoCloseable {
     Answer[] answer = new Answer[1];
     Await.until(
         "somebody tells all keys",
-        Await.LONG,
         () -> {
           for (Node node : cluster.up()) {
             answer[0] = answer[0] == null ? history.range(JUDGE, node, range, 5_000) : answer[0];
@@ -207,7 +204,6 @@ final class Load implements AutoCloseable {
       Answer.Ranged end = everything();
       Await.until(
           "watchers are told of revision " + end.revision(),
-          Await.LONG,
           () -> watchers.stream().allMatch(watcher -> watcher.seen() >= end.revision()));
       if (watchers.stream().allMatch(watcher -> watcher.seen() == end.revision())) {
         return end;

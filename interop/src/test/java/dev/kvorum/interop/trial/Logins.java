@@ -2,8 +2,8 @@ package dev.kvorum.interop.trial;
 
 import dev.kvorum.api.etcdserverpb.AuthGrpc;
 import dev.kvorum.api.etcdserverpb.AuthenticateRequest;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Node;
+import dev.kvorum.testing.Await;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -33,7 +33,6 @@ final class Logins {
   static Channel awaitRoot(Node node) {
     Await.until(
         node + " accepts root's password",
-        Await.LONG,
         () -> {
           node.requireNotEnded();
           try {

@@ -3,11 +3,12 @@ package dev.kvorum.interop.trial;
 import dev.kvorum.rig.Program;
 import dev.kvorum.rig.RigException;
 import dev.kvorum.sim.Finding;
+import dev.kvorum.testing.Arguments;
+import dev.kvorum.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
@@ -16,14 +17,7 @@ final class Main {
   private Main() {}
 
   public static void main(String[] arguments) throws IOException {
-    Options options;
-    try {
-      options = Options.parse(Path.of(arguments[0]), List.of(arguments).subList(1, arguments.length));
-    } catch (IllegalArgumentException e) {
-      System.err.println(e.getMessage() + "\n\n" + Options.usage());
-      System.exit(2);
-      return;
-    }
+    Options options = Arguments.readOrExit(arguments, Options.usage(), Options::parse);
     System.out.println("seed " + options.seed());
     boolean isWell = true;
     for (Program program : options.sides()) {
@@ -50,7 +44,7 @@ final class Main {
       System.out.printf("%s, %d members: %s%n", program, options.members(), options.kind().trial.run(stage));
       delete(directory);
       return true;
-    } catch (Finding.Found | RigException e) {
+    } catch (Finding.Found | RigException | Await.Timeout e) {
       System.out.printf("%s, %d members: FOUND: %s%n", program, options.members(), e.getMessage());
       System.out.println("  logs and data: " + directory);
       return false;

@@ -2,10 +2,10 @@ package dev.kvorum.interop.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
+import dev.kvorum.testing.Await;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

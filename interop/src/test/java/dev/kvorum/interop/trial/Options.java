@@ -2,17 +2,15 @@ package dev.kvorum.interop.trial;
 
 import dev.kvorum.rig.Conditions;
 import dev.kvorum.rig.Program;
+import dev.kvorum.testing.Arguments;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/// The command line of `bin/trial`, checked. Whatever is wrong with it is an IllegalArgumentException with a text for
-/// the user.
+/// The command line of `bin/trial`, checked.
 ///
 /// @param server the server on trial
 /// @param etcd one to compare with, or to mix with; null when there is none
@@ -28,7 +26,6 @@ record Options(
     @Nullable Program etcd,
     @Nullable Path tools,
     Path directory) {
-
   /// The trials there are.
   enum Kind {
     KILLS(new Kills(), 3, 100, "the leader is killed under load"),
@@ -67,7 +64,7 @@ record Options(
     }
 
     String word() {
-      return name().toLowerCase(java.util.Locale.ROOT).replace('_', '-');
+      return Arguments.word(this);
     }
   }
 
@@ -93,78 +90,31 @@ record Options(
         """;
   }
 
-  /// @param root the repository
-  static Options parse(Path root, List<String> words) {
-    if (words.isEmpty()) {
-      throw new IllegalArgumentException("which trial?");
+  /// The first word is the repository.
+  static Options parse(Arguments arguments) {
+    Path root = Path.of(arguments.first("repository"));
+    Kind kind = Arguments.constant("TRIAL", arguments.first("trial"), List.of(Kind.values()));
+    Path etcd = arguments.program("--etcd");
+    Path server = arguments.program("--server");
+    Path tools = arguments.has("--tools") ? arguments.path("--tools", root) : null;
+    if (tools != null && !Files.exists(tools)) {
+      throw new IllegalArgumentException("--tools: there is no " + tools);
     }
-    Kind kind = null;
-    for (Kind known : Kind.values()) {
-      kind = known.word().equals(words.getFirst()) ? known : kind;
-    }
-    if (kind == null) {
-      throw new IllegalArgumentException("no trial is called " + words.getFirst());
-    }
-    Map<String, String> given = new LinkedHashMap<>();
-    List<String> known =
-        List.of(
-            "--members", "--times", "--seed", "--rtt", "--client-rtt", "--memory", "--server", "--etcd", "--tools",
-            "--directory");
-    for (int i = 1; i < words.size(); i += 2) {
-      if (!known.contains(words.get(i))) {
-        throw new IllegalArgumentException("not understood: " + words.get(i));
-      }
-      if (i + 1 == words.size()) {
-        throw new IllegalArgumentException(words.get(i) + " needs a value");
-      }
-      given.put(words.get(i), words.get(i + 1));
-    }
-    @Nullable Path etcd = path(given, "--etcd");
-    @Nullable Path server = path(given, "--server");
-    @Nullable Path directory = path(given, "--directory");
-    Conditions conditions = Conditions.parse((option, min, max) -> number(given, option, 0, min, max));
+    Conditions conditions = Conditions.parse(arguments);
     boolean hasNetwork = kind == Kind.PARTITIONS || kind == Kind.CUTS || kind.trial instanceof Endurance;
     if (hasNetwork && conditions.rttMillis() + conditions.clientRttMillis() > 0) {
       throw new IllegalArgumentException(kind.word() + " has its own network, and takes no --rtt or --client-rtt");
     }
     return new Options(
         kind,
-        number(given, "--members", kind.members, 1, 9),
-        number(given, "--times", kind.times, 1, 100_000),
-        number(given, "--seed", new SplittableRandom().nextInt(1, 1_000_000_000), 1, Integer.MAX_VALUE),
+        arguments.number("--members", kind.members, 1, 9),
+        arguments.number("--times", kind.times, 1, 100_000),
+        arguments.number("--seed", new SplittableRandom().nextInt(1, 1_000_000_000), 1, Integer.MAX_VALUE),
         conditions,
         server == null ? new Program("kvorum", root.resolve("bin/etcd")) : new Program(server.toString(), server),
         etcd == null ? null : new Program("etcd", etcd),
-        path(given, "--tools"),
-        directory == null ? root.resolve("build/trial") : directory);
-  }
-
-  private static @Nullable Path path(Map<String, String> given, String option) {
-    String text = given.get(option);
-    if (text == null) {
-      return null;
-    }
-    Path path = Path.of(text).toAbsolutePath();
-    if (!option.equals("--directory") && !Files.exists(path)) {
-      throw new IllegalArgumentException(option + ": there is no " + path);
-    }
-    return path;
-  }
-
-  private static int number(Map<String, String> given, String option, int otherwise, int min, int max) {
-    String text = given.get(option);
-    if (text == null) {
-      return otherwise;
-    }
-    try {
-      int number = Integer.parseInt(text);
-      if (number >= min && number <= max) {
-        return number;
-      }
-    } catch (NumberFormatException e) {
-      // said below
-    }
-    throw new IllegalArgumentException(option + " takes a number from " + min + " to " + max + ", not " + text);
+        tools,
+        arguments.path("--directory", root.resolve("build/trial")));
   }
 
   /// The programs to test, in order.

@@ -4,6 +4,7 @@ import dev.kvorum.interop.SelfSigned;
 import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.RigException;
 import dev.kvorum.sim.Finding;
+import dev.kvorum.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ final class Pressure implements Trial {
       try {
         result = run.run(stage.programs(), new SplittableRandom(seed));
         isWell = true;
-      } catch (Finding.Found | RigException e) {
+      } catch (Finding.Found | RigException | Await.Timeout e) {
         result = e.getMessage();
       }
       System.out.printf(

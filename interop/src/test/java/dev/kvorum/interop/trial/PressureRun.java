@@ -9,7 +9,6 @@ import dev.kvorum.interop.trial.PressureMix.SlowFollower;
 import dev.kvorum.interop.trial.PressureMix.Stalled;
 import dev.kvorum.interop.trial.PressureMix.StoreFault;
 import dev.kvorum.rig.AnonymousPeak;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.ClientPort;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Host;
@@ -19,6 +18,7 @@ import dev.kvorum.rig.RigException;
 import dev.kvorum.rig.Stall;
 import dev.kvorum.rig.StalledClients;
 import dev.kvorum.sim.Finding;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Ports;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
@@ -118,7 +118,7 @@ final class PressureRun implements AutoCloseable {
         throw new Finding.Found("serves", String.join("; ", complaints) + "; " + seen);
       }
       return seen;
-    } catch (Finding.Found | RigException e) {
+    } catch (Finding.Found | RigException | Await.Timeout e) {
       requireMembersWell(); // a member's failure explains what the clients saw
       throw e;
     }
@@ -144,7 +144,6 @@ final class PressureRun implements AutoCloseable {
     try {
       Await.until(
           node + " takes a large value",
-          Await.LONG,
           () -> {
             cluster.nodes().forEach(Node::requireNotEnded);
             return history.put(FILL_CLIENT, channel, LargeWriters.put(history, key, FILL_VALUE_BYTES), 5_000) != null;
@@ -193,7 +192,7 @@ final class PressureRun implements AutoCloseable {
         yield () -> {
           try (clients) {
             // a slow machine makes the phase longer, and not weaker
-            Await.until(fault + " are accepted or refused", Await.LONG, () -> isClosing || clients.arrived() == count);
+            Await.until(fault + " are accepted or refused", () -> isClosing || clients.arrived() == count);
             stalledClients += count;
           }
         };

@@ -15,9 +15,9 @@ import dev.kvorum.recipes.Mutex;
 import dev.kvorum.recipes.ServiceDiscovery;
 import dev.kvorum.recipes.ServiceRegistration;
 import dev.kvorum.recipes.WorkQueue;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Node;
 import dev.kvorum.sim.Finding;
+import dev.kvorum.testing.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -123,10 +123,9 @@ final class RecipeClients implements AutoCloseable {
       throw new Finding.Found("a lock has one holder that writes", "a holder has written after the next: " + overlaps);
     }
     Set<String> queued = Set.copyOf(undelivered);
-    Await.until("the queue delivers " + queued, Await.LONG, () -> Collections.disjoint(queued, undelivered));
+    Await.until("the queue delivers " + queued, () -> Collections.disjoint(queued, undelivered));
     Await.until(
         "each application discovers all applications",
-        Await.LONG,
         () -> discoveries.stream().allMatch(discovery -> discovery.instances().size() == clients.size()));
   }
 

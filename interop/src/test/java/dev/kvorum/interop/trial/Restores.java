@@ -1,7 +1,6 @@
 package dev.kvorum.interop.trial;
 
 import dev.kvorum.api.etcdserverpb.PutRequest;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.Host;
@@ -9,6 +8,7 @@ import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.client.Memory.KeyHash;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -65,7 +65,7 @@ final class Restores implements Trial {
     History history = new History();
     for (Node node : cluster.nodes()) {
       PutRequest put = PutRequest.newBuilder().setKey(history.freshValue(0)).setValue(history.freshValue(0)).build();
-      Await.until(node + " takes a write", Await.LONG, () -> history.put(0, node, put, 5_000) != null);
+      Await.until(node + " takes a write", () -> history.put(0, node, put, 5_000) != null);
     }
   }
 }

@@ -1,8 +1,8 @@
 package dev.kvorum.interop.trial;
 
 import dev.kvorum.client.RequestException;
-import dev.kvorum.rig.Await;
 import dev.kvorum.sim.Finding;
+import dev.kvorum.testing.Await;
 import java.time.Duration;
 import java.util.function.Supplier;
 

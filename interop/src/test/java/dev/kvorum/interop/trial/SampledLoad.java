@@ -1,8 +1,8 @@
 package dev.kvorum.interop.trial;
 
 import dev.kvorum.api.etcdserverpb.StatusResponse;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Node;
+import dev.kvorum.testing.Await;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -103,7 +103,7 @@ final class SampledLoad implements AutoCloseable {
   void awaitSamples(int count) {
     for (int i = 0; i < count; i++) {
       int before = samples.size();
-      Await.until("the cluster serves a sample", Await.LONG, () -> samples.size() > before || running.isDone());
+      Await.until("the cluster serves a sample", () -> samples.size() > before || running.isDone());
     }
     if (running.isDone()) {
       throw new IllegalStateException("the load has ended", running.exceptionNow());
@@ -118,7 +118,6 @@ final class SampledLoad implements AutoCloseable {
     int before = samples.size();
     Await.until(
         "the short leases expire",
-        Await.LONG,
         () -> {
           attempt(this::sample);
           return samples.size() > before && !samples.getLast().hasShortLease();
@@ -129,7 +128,7 @@ final class SampledLoad implements AutoCloseable {
   @Override
   public void close() {
     isStopped = true;
-    Await.until("the load ends", Await.LONG, running::isDone);
+    Await.until("the load ends", running::isDone);
     threads.close();
   }
 }

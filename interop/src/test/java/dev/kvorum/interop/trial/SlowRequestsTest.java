@@ -10,11 +10,11 @@ import dev.kvorum.api.inspectpb.SlowRequest;
 import dev.kvorum.api.inspectpb.TopRequest;
 import dev.kvorum.api.inspectpb.TopResponse;
 import dev.kvorum.env.GoDuration;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Conditions;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.Ports;
 import java.net.URI;
@@ -68,7 +68,7 @@ class SlowRequestsTest {
     assertThat(last.getMemberId()).isEqualTo(leader.id());
 
     String step = "'replication'  (duration: " + GoDuration.format(last.getReplicationNanos()) + ")";
-    Await.until("the log has the same time", Await.LONG, () -> leader.logged(step) == 1);
+    Await.until("the log has the same time", () -> leader.logged(step) == 1);
     assertThat(Files.readAllLines(leader.log()))
         .filteredOn(line -> line.contains(step))
         .singleElement()
@@ -87,7 +87,6 @@ class SlowRequestsTest {
     List<SlowRequest> found = new ArrayList<>();
     Await.until(
         "a follower lists the put",
-        Await.LONG,
         () -> found.addAll(top().getSlowestList().stream().filter(slow -> slow.getKey().equals(key)).toList()));
     return found.getFirst();
   }

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.KVGrpc;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.PutResponse;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Node;
+import dev.kvorum.testing.Await;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -40,7 +40,7 @@ final class SteadyWriter implements AutoCloseable {
   /// Waits until the cluster has acknowledged `count` more revisions.
   void awaitRevisions(int count) {
     long wanted = revision() + count;
-    Await.until("revision " + wanted + " is acknowledged", Await.LONG, () -> revision() >= wanted);
+    Await.until("revision " + wanted + " is acknowledged", () -> revision() >= wanted);
   }
 
   private void put() {

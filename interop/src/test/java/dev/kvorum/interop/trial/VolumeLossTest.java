@@ -3,9 +3,9 @@ package dev.kvorum.interop.trial;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.LongTier;
 import java.io.IOException;
 import java.nio.file.Files;

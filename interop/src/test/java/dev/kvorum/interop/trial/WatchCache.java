@@ -10,8 +10,8 @@ import dev.kvorum.client.KeyValue;
 import dev.kvorum.client.RequestException;
 import dev.kvorum.client.Watch;
 import dev.kvorum.client.WatchRequest;
-import dev.kvorum.rig.Await;
 import dev.kvorum.sim.Finding;
+import dev.kvorum.testing.Await;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -66,7 +66,7 @@ final class WatchCache {
 
   /// Waits until the cache is past `reached`, and compares it with a list at its revision.
   void requireEqualToList(long reached) {
-    Await.until("the watch of " + prefix + " is past revision " + reached, Await.LONG, () -> revision > reached);
+    Await.until("the watch of " + prefix + " is past revision " + reached, () -> revision > reached);
     Map<Bytes, Long> cached;
     long at;
     synchronized (this) {

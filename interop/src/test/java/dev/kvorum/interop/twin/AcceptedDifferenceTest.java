@@ -1,5 +1,6 @@
 package dev.kvorum.interop.twin;
 
+import static dev.kvorum.testing.Arguments.word;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.interop.twin.Activity.Kind;
@@ -24,7 +25,7 @@ class AcceptedDifferenceTest {
             .filter(line -> line.startsWith("| `"))
             .map(line -> line.replaceFirst("\\| `(.*?)` \\|.*\\| (.*) \\|", "$1: $2"))
             .toList();
-    assertThat(Arrays.stream(AcceptedDifference.values()).map(row -> Scenario.word(row) + ": " + row.reason))
+    assertThat(Arrays.stream(AcceptedDifference.values()).map(row -> word(row) + ": " + row.reason))
         .isEqualTo(rows);
   }
 

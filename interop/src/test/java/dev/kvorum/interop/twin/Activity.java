@@ -1,5 +1,7 @@
 package dev.kvorum.interop.twin;
 
+import static dev.kvorum.testing.Arguments.word;
+
 import org.jspecify.annotations.Nullable;
 
 /// One thing that is observed on both twins.
@@ -30,11 +32,11 @@ record Activity(@Nullable Library library, int member, Kind kind) {
   /// Such as `jetcd@m1` or `go@all`.
   String owner() {
     String endpoint = member == ALL_MEMBERS ? "all" : "m" + member;
-    return library == null ? endpoint : Scenario.word(library) + "@" + endpoint;
+    return library == null ? endpoint : word(library) + "@" + endpoint;
   }
 
   @Override
   public String toString() {
-    return owner() + " " + Scenario.word(kind);
+    return owner() + " " + word(kind);
   }
 }

@@ -1,5 +1,7 @@
 package dev.kvorum.interop.twin;
 
+import static dev.kvorum.testing.Arguments.word;
+
 import dev.kvorum.api.mvccpb.KeyValue;
 import dev.kvorum.interop.twin.Activity.Kind;
 import dev.kvorum.rig.RigException;
@@ -46,7 +48,7 @@ final class Application {
   }
 
   static String watchedPrefix(Library library) {
-    return "data/" + Scenario.word(library) + "/";
+    return "data/" + word(library) + "/";
   }
 
   void put(int bytes) {

@@ -5,9 +5,9 @@ import dev.kvorum.api.etcdserverpb.KVGrpc;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.interop.twin.PressureOutcome.Tally;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.RigException;
+import dev.kvorum.testing.Await;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
@@ -79,7 +79,7 @@ final class Crowd {
             reply.completeExceptionally(new RigException("the crowd cannot " + verb + ": " + text));
           }
         });
-    Await.until("the crowd answers " + verb, Await.LONG, reply::isDone);
+    Await.until("the crowd answers " + verb, reply::isDone);
     return reply.join();
   }
 

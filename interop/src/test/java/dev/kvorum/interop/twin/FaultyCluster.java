@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.KVGrpc;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.rig.AnonymousPeak;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Conditions;
 import dev.kvorum.rig.Host;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
 import dev.kvorum.rig.SlowDisk;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -143,7 +143,7 @@ final class FaultyCluster implements AutoCloseable {
 
   private void restart(Consumer<ProcessHandle> signal, Duration pause, CompletableFuture<Duration> leastDowntime) {
     targets().forEach(node -> signal.accept(node.process().toHandle()));
-    Await.until("the members exit", Await.LONG, () -> targets().stream().allMatch(Node::hasEnded));
+    Await.until("the members exit", () -> targets().stream().allMatch(Node::hasEnded));
     long exitNanos = System.nanoTime();
     Await.pause(pause.toNanos());
     Await.pause(exitNanos + leastDowntime.join().toNanos() - System.nanoTime());
@@ -168,7 +168,7 @@ final class FaultyCluster implements AutoCloseable {
     receiver.peerRelay().throttle(1_000_000);
     receiver.peerRelay().dropConnections();
     receiver.peerRelay().reconnect();
-    Await.until("the leader sends a snapshot", Await.LONG, () -> snapshotsBegun() > snapshots);
+    Await.until("the leader sends a snapshot", () -> snapshotsBegun() > snapshots);
   }
 
   private long snapshotsBegun() {

@@ -1,5 +1,7 @@
 package dev.kvorum.interop.twin;
 
+import static dev.kvorum.testing.Arguments.word;
+
 /// One way in which an activity has fared worse than on etcd.
 ///
 /// @param isAboutMemory whether the activity was refused for memory, and not on etcd
@@ -20,7 +22,7 @@ record Finding(Activity activity, Harm harm, String detail, boolean isAboutMemor
 
   /// Such as `watch lost`.
   String sort() {
-    return Scenario.word(activity.kind()) + " " + Scenario.word(harm);
+    return word(activity.kind()) + " " + word(harm);
   }
 
   @Override

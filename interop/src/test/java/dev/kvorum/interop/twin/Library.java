@@ -1,5 +1,7 @@
 package dev.kvorum.interop.twin;
 
+import static dev.kvorum.testing.Arguments.word;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -20,13 +22,13 @@ enum Library {
   /// @param tools what `interop/build-etcd` has built
   /// @param directory for the driver's log
   Driver start(Path root, Path tools, Path directory) {
-    Path log = directory.resolve(Scenario.word(this) + ".log");
+    Path log = directory.resolve(word(this) + ".log");
     return switch (this) {
       case GO -> new ProcessDriver(List.of(tools + "/twin"), Map.of(), log);
       case JETCD -> new JetcdDriver();
       case PYTHON_ETCD3, ETCD3GW ->
           new ProcessDriver(
-              List.of("python3", root + "/interop/twin/driver.py", Scenario.word(this)),
+              List.of("python3", root + "/interop/twin/driver.py", word(this)),
               Map.of("PYTHONPATH", root + "/build/clients/python-etcd", "no_proxy", "127.0.0.1"),
               log);
       case NPM_ETCD3 ->

@@ -1,6 +1,9 @@
 package dev.kvorum.interop.twin;
 
+import static dev.kvorum.testing.Arguments.word;
+
 import dev.kvorum.rig.Commands;
+import dev.kvorum.testing.Arguments;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,20 +24,7 @@ final class Main {
   private Main() {}
 
   public static void main(String[] arguments) throws IOException {
-    List<String> words = List.of(arguments).subList(2, arguments.length);
-    if (words.contains("--help")) {
-      System.out.print(Options.USAGE);
-      return;
-    }
-    Options options;
-    try {
-      options = Options.parse(Path.of(arguments[0]), Path.of(arguments[1]), words);
-    } catch (IllegalArgumentException e) {
-      System.err.print(e.getMessage() + "\n\n" + Options.USAGE);
-      System.exit(2);
-      return;
-    }
-    System.exit(new Main().run(options) ? 0 : 1);
+    System.exit(new Main().run(Arguments.readOrExit(arguments, Options.USAGE, Options::parse)) ? 0 : 1);
   }
 
   private boolean run(Options options) throws IOException {
@@ -68,7 +58,7 @@ final class Main {
       unfinished.add(scenario.number());
       return false;
     }
-    print(result.accepted(), one -> "accepted as " + Scenario.word(AcceptedDifference.of(scenario, one).orElseThrow()));
+    print(result.accepted(), one -> "accepted as " + word(AcceptedDifference.of(scenario, one).orElseThrow()));
     print(result.unrepeated(), _ -> "not repeated");
     print(result.findings(), finding -> finding.isAboutMemory() ? "MEMORY" : "FOUND");
     if (result.findings().stream().anyMatch(Finding::isAboutMemory)) {

@@ -3,19 +3,17 @@ package dev.kvorum.interop.twin;
 import dev.kvorum.interop.twin.Scenario.Severity;
 import dev.kvorum.interop.twin.Scenario.Target;
 import dev.kvorum.rig.Program;
+import dev.kvorum.testing.Arguments;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The command line of `bin/trial twin`.
 record Options(TwinTrial trial, List<Scenario> scenarios, Path directory) {
@@ -49,77 +47,58 @@ record Options(TwinTrial trial, List<Scenario> scenarios, Path directory) {
   /// A selection that none of this many consecutive scenarios meets is refused.
   private static final int SEARCH_LIMIT = 100_000;
 
+  private static final int NUMBER_MAX = 999_999_999;
+
   private static String words(Enum<?>[] constants) {
-    return String.join("|", Arrays.stream(constants).map(Scenario::word).toList());
+    return String.join("|", Arrays.stream(constants).map(Arguments::word).toList());
   }
 
-  /// @throws IllegalArgumentException with a text for the user
-  static Options parse(Path root, Path tools, List<String> words) {
-    Map<String, String> given = new HashMap<>();
-    for (int i = 0; i < words.size(); i += 2) {
-      if (i + 1 == words.size()) {
-        throw new IllegalArgumentException(words.get(i) + " needs a value");
-      }
-      given.put(words.get(i), words.get(i + 1));
-    }
-    boolean hasPressure = given.containsKey("--pressure");
-    given.remove("--pressure", "all");
+  /// The first words are the repository and the directory of `interop/build-etcd`.
+  static Options parse(Arguments arguments) {
+    Path root = Path.of(arguments.first("repository"));
+    Path tools = Path.of(arguments.first("tools"));
+    boolean hasPressure = arguments.has("--pressure");
+    String kind = arguments.text("--pressure", "all");
     boolean isNarrow =
-        Stream.of("--scenario", "--fault", "--target", "--severity", "--load", "--pressure")
-            .anyMatch(given::containsKey);
+        !kind.equals("all")
+            || Stream.of("--scenario", "--fault", "--target", "--severity", "--load").anyMatch(arguments::has);
     Predicate<Scenario> isSelected =
-        selection(given.remove("--fault"), Fault.values(), Scenario::fault)
-            .and(selection(given.remove("--target"), Target.values(), Scenario::target))
-            .and(selection(given.remove("--severity"), Severity.values(), Scenario::severity))
-            .and(selection(given.remove("--load"), Load.values(), Scenario::load))
-            .and(selection(given.remove("--pressure"), Pressure.Kind.values(), Options::kindOfPressure));
-    int seed = number(given, "--seed", 0, new SplittableRandom().nextInt(1_000_000_000));
+        selection(arguments, "--fault", Fault.values(), Scenario::fault)
+            .and(selection(arguments, "--target", Target.values(), Scenario::target))
+            .and(selection(arguments, "--severity", Severity.values(), Scenario::severity))
+            .and(selection(arguments, "--load", Load.values(), Scenario::load));
+    if (!kind.equals("all")) {
+      Pressure.Kind wanted = Arguments.constant("--pressure", kind, List.of(Pressure.Kind.values()));
+      isSelected = isSelected.and(scenario -> Objects.requireNonNull(scenario.pressure()).kind() == wanted);
+    }
+    int seed = arguments.number("--seed", new SplittableRandom().nextInt(NUMBER_MAX), 0, NUMBER_MAX);
     List<Scenario> scenarios =
-        IntStream.iterate(number(given, "--scenario", 0, 0), number -> number + 1)
+        IntStream.iterate(arguments.number("--scenario", 0, 0, NUMBER_MAX), number -> number + 1)
             .limit(SEARCH_LIMIT)
             .mapToObj(number -> hasPressure ? PressureScenarios.draw(seed, number) : Scenario.draw(seed, number))
             .filter(isSelected)
-            .limit(number(given, "--times", 1, isNarrow ? 1 : hasPressure ? 30 : 60))
+            .limit(arguments.number("--times", isNarrow ? 1 : hasPressure ? 30 : 60, 1, NUMBER_MAX))
             .toList();
     if (scenarios.isEmpty()) {
       throw new IllegalArgumentException("there is no such scenario");
     }
-    Program etcd = program(given.remove("--etcd"), tools.resolve("etcd"));
-    String path = given.remove("--server");
-    Program server = "etcd".equals(path) ? etcd : program(path, root.resolve("bin/etcd"));
-    int plays = number(given, "--plays", 1, TwinTrial.PLAYS);
-    String directory = given.remove("--directory");
-    if (!given.isEmpty()) {
-      throw new IllegalArgumentException("not understood: " + String.join(" ", given.keySet()));
-    }
+    Program etcd = program(arguments.path("--etcd", tools.resolve("etcd")));
+    String server = arguments.text("--server", root.resolve("bin/etcd").toString());
+    int plays = arguments.number("--plays", TwinTrial.PLAYS, 1, NUMBER_MAX);
     return new Options(
-        new TwinTrial(root, tools, etcd, server, plays),
+        new TwinTrial(root, tools, etcd, server.equals("etcd") ? etcd : program(Path.of(server)), plays),
         scenarios,
-        directory == null ? root.resolve("build/trial") : Path.of(directory).toAbsolutePath());
+        arguments.path("--directory", root.resolve("build/trial")));
   }
 
-  private static Pressure.Kind kindOfPressure(Scenario scenario) {
-    return Objects.requireNonNull(scenario.pressure()).kind();
+  private static <E extends Enum<E>> Predicate<Scenario> selection(
+      Arguments arguments, String option, E[] constants, Function<Scenario, E> property) {
+    List<E> chosen = arguments.choices(option, List.of(constants));
+    return scenario -> chosen.contains(property.apply(scenario));
   }
 
-  private static Predicate<Scenario> selection(
-      @Nullable String word, Enum<?>[] constants, Function<Scenario, Enum<?>> property) {
-    if (word != null && Arrays.stream(constants).map(Scenario::word).noneMatch(word::equals)) {
-      throw new IllegalArgumentException(word + " is none of " + words(constants));
-    }
-    return scenario -> word == null || word.equals(Scenario.word(property.apply(scenario)));
-  }
-
-  private static int number(Map<String, String> given, String option, int min, int otherwise) {
-    String text = given.remove(option);
-    if (text != null && (!text.matches("\\d{1,9}") || Integer.parseInt(text) < min)) {
-      throw new IllegalArgumentException(option + " takes a number from " + min + " to 999999999, not " + text);
-    }
-    return text == null ? otherwise : Integer.parseInt(text);
-  }
-
-  private static Program program(@Nullable String given, Path otherwise) {
-    Path path = given == null ? otherwise : Path.of(given).toAbsolutePath();
+  private static Program program(Path given) {
+    Path path = given.toAbsolutePath();
     if (!Files.exists(path)) {
       throw new IllegalArgumentException("there is no " + path);
     }

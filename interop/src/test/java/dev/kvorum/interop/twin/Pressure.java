@@ -1,5 +1,8 @@
 package dev.kvorum.interop.twin;
 
+import static dev.kvorum.testing.Arguments.word;
+
+import dev.kvorum.testing.Arguments;
 import java.util.List;
 
 /// A load that needs much memory. All its clients use one member: they open the watches, and then send all requests at
@@ -83,32 +86,32 @@ record Pressure(
             connections,
             keys,
             valueBytes,
-            Scenario.word(requests.request),
+            word(requests.request),
             requests.count,
-            Scenario.word(requests.patience),
+            word(requests.patience),
             requests.patienceMillis,
             watches.count,
-            Scenario.word(watches.history),
-            watches.options.stream().map(option -> '"' + Scenario.word(option) + '"').toList())
+            word(watches.history),
+            watches.options.stream().map(option -> '"' + word(option) + '"').toList())
         .replaceAll("\\s", "");
   }
 
   @Override
   public String toString() {
-    String giveUp = " (%s after %d ms)".formatted(Scenario.word(requests.patience), requests.patienceMillis);
+    String giveUp = " (%s after %d ms)".formatted(word(requests.patience), requests.patienceMillis);
     return "%s, %s, at m%d: %d connections, %d keys of %d bytes, %d x %s%s, %d watches of %s events %s"
         .formatted(
-            Scenario.word(kind),
-            Scenario.word(size),
+            word(kind),
+            word(size),
             member,
             connections,
             keys,
             valueBytes,
             requests.count,
-            Scenario.word(requests.request),
+            word(requests.request),
             requests.patience == Patience.PATIENT ? "" : giveUp,
             watches.count,
-            watches.history == History.NONE ? "no" : Scenario.word(watches.history),
-            watches.options.stream().map(Scenario::word).toList());
+            watches.history == History.NONE ? "no" : word(watches.history),
+            watches.options.stream().map(Arguments::word).toList());
   }
 }

@@ -1,9 +1,10 @@
 package dev.kvorum.interop.twin;
 
+import static dev.kvorum.testing.Arguments.word;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,6 @@ record Scenario(
     Load load,
     int memoryMebibytes,
     @Nullable Pressure pressure) {
-
   /// Any run of this many consecutive scenarios has each pair of fault and target once.
   static final int PAIRS = Fault.REAL.size() * Target.values().length;
 
@@ -66,11 +66,6 @@ record Scenario(
     List<Integer> members = target.members(own);
     Load load = Load.values()[own.nextInt(Load.values().length)];
     return new Scenario(seed, number, fault, target, members, severity, load, 256 << own.nextInt(3), null);
-  }
-
-  /// The name of a constant on the command line and in reports.
-  static String word(Enum<?> constant) {
-    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   @Override

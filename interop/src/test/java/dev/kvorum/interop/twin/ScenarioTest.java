@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.kvorum.interop.twin.Scenario.Severity;
 import dev.kvorum.interop.twin.Scenario.Target;
+import dev.kvorum.testing.Arguments;
 import dev.kvorum.testing.Repository;
 import dev.kvorum.testing.SeededTest;
 import java.nio.file.Path;
@@ -24,7 +25,8 @@ class ScenarioTest {
 
   private static List<Scenario> selected(String line) {
     Path root = Repository.root();
-    return Options.parse(root, root.resolve("bin"), List.of(line.split(" "))).scenarios();
+    Stream<String> words = Stream.concat(Stream.of(root.toString(), root + "/bin"), Stream.of(line.split(" ")));
+    return Arguments.read(words.toList(), Options::parse).scenarios();
   }
 
   @SeededTest

@@ -9,9 +9,9 @@ import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.mvccpb.KeyValue;
 import dev.kvorum.interop.twin.Activity.Kind;
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Program;
 import dev.kvorum.rig.RigException;
+import dev.kvorum.testing.Await;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -103,14 +103,13 @@ final class Twin implements AutoCloseable {
     leasedNanos = System.nanoTime();
     List<KeyValue> keys = keys();
     applications.forEach(application -> application.awaitLock(keys));
-    Await.until(
-        "the waiters have their leases", Await.LONG, () -> leases() >= Application.LEASES * applications.size());
+    Await.until("the waiters have their leases", () -> leases() >= Application.LEASES * applications.size());
     onAll(application -> application.put(1)); // the waiters queue up meanwhile
   }
 
   private void onAll(Consumer<Application> step) {
     applications.forEach(step);
-    Await.until("the applications start", Await.LONG, () -> applications.stream().allMatch(Application::isReady));
+    Await.until("the applications start", () -> applications.stream().allMatch(Application::isReady));
   }
 
   CompletableFuture<Duration> downtime() {

@@ -1,8 +1,8 @@
 package dev.kvorum.interop.twin;
 
-import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Program;
 import dev.kvorum.rig.RigException;
+import dev.kvorum.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,7 +105,7 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsM
       try {
         twin.prepare();
         twin.play(twin.equals(reference) ? subject.downtime() : NO_DOWNTIME);
-      } catch (RigException e) {
+      } catch (RigException | Await.Timeout e) {
         throw new CompletionException(e);
       }
     }

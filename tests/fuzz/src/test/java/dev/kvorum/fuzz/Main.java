@@ -1,9 +1,11 @@
 package dev.kvorum.fuzz;
 
+import dev.kvorum.testing.Arguments;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
 
 /// What `bin/fuzz` starts.
 final class Main {
@@ -16,41 +18,43 @@ final class Main {
   private Main() {}
 
   public static void main(String[] arguments) throws Exception {
-    if (arguments.length == 0) {
-      System.err.println(USAGE);
-      System.exit(2);
-    }
-    switch (arguments[0]) {
-      case "list" -> Targets.names().forEach(System.out::println);
-      case "replay" -> replay(arguments);
-      default -> fuzz(arguments);
-    }
+    System.exit(Arguments.readOrExit(arguments, USAGE, Main::parse).call() ? 0 : 1);
   }
 
-  private static void replay(String[] arguments) throws Exception {
-    Target target = Targets.named(arguments[1]);
-    for (int i = 2; i < arguments.length; i++) {
-      Driver.run(target, Files.readAllBytes(Path.of(arguments[i])));
-      System.out.println(arguments[i] + ": well");
+  /// The result tells whether nothing was found.
+  private static Callable<Boolean> parse(Arguments arguments) {
+    String command = arguments.first("target");
+    if (command.equals("list")) {
+      return Main::list;
     }
+    if (command.equals("replay")) {
+      Target target = Targets.named(arguments.first("target"));
+      List<String> files = arguments.rest();
+      return () -> replay(target, files);
+    }
+    double seconds = arguments.decimal("--seconds", 60, 0, 1e9);
+    long seed = arguments.seed("--seed", new SplittableRandom().nextInt(Integer.MAX_VALUE));
+    return () -> fuzz(command.equals("all") ? Targets.names() : List.of(command), seconds, seed);
   }
 
-  private static void fuzz(String[] arguments) throws Exception {
-    double seconds = 60;
-    long seed = new SplittableRandom().nextInt(Integer.MAX_VALUE);
-    for (int i = 1; i + 1 < arguments.length; i += 2) {
-      switch (arguments[i]) {
-        case "--seconds" -> seconds = Double.parseDouble(arguments[i + 1]);
-        case "--seed" -> seed = Long.parseLong(arguments[i + 1]);
-        default -> throw new IllegalArgumentException(arguments[i] + "\n" + USAGE);
-      }
+  private static boolean list() {
+    Targets.names().forEach(System.out::println);
+    return true;
+  }
+
+  private static boolean replay(Target target, List<String> files) throws Exception {
+    for (String file : files) {
+      Driver.run(target, Files.readAllBytes(Path.of(file)));
+      System.out.println(file + ": well");
     }
-    List<String> targets = arguments[0].equals("all") ? Targets.names() : List.of(arguments[0]);
+    return true;
+  }
+
+  private static boolean fuzz(List<String> targets, double seconds, long seed) throws Exception {
     System.out.println("seed " + seed);
     Path java = Path.of(System.getProperty("java.home"), "bin", "java");
     Campaign campaign = new Campaign(
         java, System.getProperty("java.class.path"), Path.of(System.getProperty("fuzz.directory")), System.out);
-    boolean clean = campaign.run(targets, seconds, seed, 1).stream().allMatch(Campaign.Outcome::isClean);
-    System.exit(clean ? 0 : 1);
+    return campaign.run(targets, seconds, seed, 1).stream().allMatch(Campaign.Outcome::isClean);
   }
 }

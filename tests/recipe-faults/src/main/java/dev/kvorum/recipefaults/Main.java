@@ -2,11 +2,11 @@ package dev.kvorum.recipefaults;
 
 import dev.kvorum.recipefaults.process.Journal;
 import dev.kvorum.recipefaults.workload.Workload;
+import dev.kvorum.testing.Arguments;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -23,22 +23,40 @@ public final class Main {
       recipes:\s"""
           + String.join(" ", Workload.RECIPES);
 
-  private final List<String> recipes = new ArrayList<>();
-  private long start = new SplittableRandom().nextInt(1_000_000_000);
+  private final Path root;
+  private final boolean isMutants;
+
+  /// Of recipes, or of mutants.
+  private final List<String> names = new ArrayList<>();
+
+  private long start;
   private int seeds;
 
-  private Main() {}
+  private Main(Arguments arguments) {
+    root = Path.of(arguments.first("repository"));
+    isMutants = arguments.isGiven("--mutants");
+    if (!isMutants) {
+      seeds = arguments.number("--seeds", 0, 1, Integer.MAX_VALUE);
+      start = arguments.seed("--start", new SplittableRandom().nextInt(1_000_000_000));
+    }
+    for (String word : arguments.rest()) {
+      if (isMutants || Workload.RECIPES.contains(word)) {
+        names.add(word);
+      } else {
+        start = Arguments.parseNumber("SEED", word, Long.MIN_VALUE, Long.MAX_VALUE);
+        seeds = Math.max(1, seeds);
+      }
+    }
+    if (!isMutants && seeds == 0) {
+      throw new IllegalArgumentException("which seed, or how many?");
+    }
+  }
 
   /// @param arguments the top directory of the repository, and then the user's arguments
   public static void main(String[] arguments) throws IOException, ReflectiveOperationException {
-    List<String> words = new ArrayList<>(List.of(arguments));
-    Path root = Path.of(words.removeFirst());
-    if (words.contains("--help")) {
-      System.out.println(USAGE);
-      return;
-    }
+    Main main = Arguments.readOrExit(arguments, USAGE, Main::new);
     try {
-      boolean hasPassed = words.remove("--mutants") ? RecipeMutants.run(root, words) : parse(words).run();
+      boolean hasPassed = main.isMutants ? RecipeMutants.run(main.root, main.names) : main.run();
       System.exit(hasPassed ? 0 : 1);
     } catch (IllegalArgumentException e) {
       System.err.println(e.getMessage());
@@ -46,38 +64,9 @@ public final class Main {
     }
   }
 
-  private static Main parse(List<String> words) {
-    Main main = new Main();
-    for (Iterator<String> rest = words.iterator(); rest.hasNext(); ) {
-      String word = rest.next();
-      if (word.equals("--seeds") && rest.hasNext()) {
-        main.seeds = number(rest.next());
-      } else if (word.equals("--start") && rest.hasNext()) {
-        main.start = number(rest.next());
-      } else if (Workload.RECIPES.contains(word)) {
-        main.recipes.add(word);
-      } else {
-        main.start = number(word);
-        main.seeds = Math.max(1, main.seeds);
-      }
-    }
-    if (main.seeds <= 0) {
-      throw new IllegalArgumentException(USAGE);
-    }
-    return main;
-  }
-
-  private static int number(String word) {
-    try {
-      return Integer.parseInt(word);
-    } catch (NumberFormatException e) {
-      throw new IllegalArgumentException("unexpected argument: " + word + "\n" + USAGE, e);
-    }
-  }
-
   private boolean run() {
     long startNanos = System.nanoTime();
-    List<String> chosen = recipes.isEmpty() ? Workload.RECIPES : recipes.stream().distinct().toList();
+    List<String> chosen = names.isEmpty() ? Workload.RECIPES : names.stream().distinct().toList();
     Coverage coverage = new Coverage();
     int failed = 0;
     System.out.println("the first seed is " + start);
@@ -91,7 +80,7 @@ public final class Main {
         failed++;
         Set<String> rules = new HashSet<>();
         journal.findings().stream().filter(finding -> rules.add(finding.rule())).forEach(System.out::println);
-        System.out.println("repeat with: bin/recipe-faults " + seed + " " + String.join(" ", recipes));
+        System.out.println("repeat with: bin/recipe-faults " + seed + " " + String.join(" ", names));
       }
     }
     long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);

@@ -1,5 +1,6 @@
 package dev.kvorum.rig;
 
+import dev.kvorum.testing.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -160,11 +161,10 @@ public class ChildProcess implements AutoCloseable {
 
   /// @throws RigException if the process ends without having printed `text`
   public void awaitOutput(String text) {
-    try {
-      Await.until(this + " prints " + text, OUTPUT_LIMIT, () -> hasEnded() || output().contains(text));
-    } catch (RigException e) {
-      throw new RigException(e.getMessage() + "; log:\n" + logTail());
-    }
+    Await.slowly(
+        () -> this + " prints " + text + "; log:\n" + logTail(),
+        OUTPUT_LIMIT,
+        () -> hasEnded() || output().contains(text));
     if (!output().contains(text)) {
       requireNotEnded();
     }

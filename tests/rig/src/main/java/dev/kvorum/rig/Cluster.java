@@ -14,6 +14,7 @@ import dev.kvorum.api.etcdserverpb.MemberPromoteRequest;
 import dev.kvorum.api.etcdserverpb.MemberRemoveRequest;
 import dev.kvorum.api.etcdserverpb.MoveLeaderRequest;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
+import dev.kvorum.testing.Await;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,10 +32,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The members of one cluster, and what an operator does to it. Closing it ends their processes.
 ///
-/// A method that waits throws a [RigException] after a time limit.
+/// A method that waits throws an [Await.Timeout] after a time limit.
 public final class Cluster implements AutoCloseable {
   /// The strict check of a change needs all members connected for 5 s, and a new member has to come up first.
   private static final Duration RECONFIGURATION = Duration.ofSeconds(90);
+
+  /// A change whose response was lost has this long to show.
+  private static final long RETRY_PAUSE_NANOS = 150_000_000;
 
   private final Path directory;
   private final Conditions conditions;
@@ -130,18 +134,7 @@ public final class Cluster implements AutoCloseable {
 
   /// Waits for a leader.
   public Node leader() {
-    Node[] found = new Node[1];
-    Await.until(
-        "a member leads",
-        Await.LONG,
-        () -> {
-          Node leader = leaderNow();
-          if (leader != null) {
-            found[0] = leader;
-          }
-          return leader != null;
-        });
-    return found[0];
+    return Await.value("a member leads", this::leaderNow);
   }
 
   /// Hands the lead to `node`.
@@ -221,30 +214,26 @@ public final class Cluster implements AutoCloseable {
     return ClusterGrpc.newBlockingStub(node.channel()).withDeadlineAfter(10, TimeUnit.SECONDS);
   }
 
-  /// Asks again and again, until the answer is no error, or it turns out that it was done for all that.
+  /// Repeats a request until it succeeds, or until `isDone` shows that a failed attempt has had its effect.
   private static void insist(String what, Runnable ask, BooleanSupplier isDone) {
     String[] last = {"nothing"};
-    try {
-      Await.until(
-          what,
-          RECONFIGURATION,
-          () -> {
-            try {
-              ask.run();
-              return true;
-            } catch (StatusRuntimeException e) {
-              last[0] = e.getMessage();
-            }
-            Await.pause(200_000_000);
-            try {
-              return isDone.getAsBoolean();
-            } catch (StatusRuntimeException e) {
-              return false;
-            }
-          });
-    } catch (RigException e) {
-      throw new RigException(e.getMessage() + "; the last answer: " + last[0]);
-    }
+    Await.slowly(
+        () -> what + "; the last answer: " + last[0],
+        RECONFIGURATION,
+        () -> {
+          try {
+            ask.run();
+            return true;
+          } catch (StatusRuntimeException e) {
+            last[0] = e.getMessage();
+          }
+          Await.pause(RETRY_PAUSE_NANOS);
+          try {
+            return isDone.getAsBoolean();
+          } catch (StatusRuntimeException e) {
+            return false;
+          }
+        });
   }
 
   /// The HashKV of each member at `revision`, once the member has come that far.

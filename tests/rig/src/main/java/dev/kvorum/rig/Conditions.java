@@ -1,5 +1,6 @@
 package dev.kvorum.rig;
 
+import dev.kvorum.testing.Arguments;
 import java.util.Map;
 
 /// The distances and the memory limit of a cluster. 0 means no delay, or no limit.
@@ -10,18 +11,12 @@ import java.util.Map;
 public record Conditions(int rttMillis, int clientRttMillis, int memoryMebibytes) {
   public static final Conditions NONE = new Conditions(0, 0, 0);
 
-  /// Reads one option of a command line.
-  public interface Option {
-    /// @return 0 if the option is not given
-    int number(String name, int min, int max);
-  }
-
   /// Reads `--rtt`, `--client-rtt` and `--memory`.
-  public static Conditions parse(Option option) {
+  public static Conditions parse(Arguments arguments) {
     return new Conditions(
-        option.number("--rtt", 0, 1_000),
-        option.number("--client-rtt", 0, 1_000),
-        option.number("--memory", 128, 1 << 20));
+        arguments.number("--rtt", 0, 0, 1_000),
+        arguments.number("--client-rtt", 0, 0, 1_000),
+        arguments.number("--memory", 0, 128, 1 << 20));
   }
 
   /// The limit for Kvorum and for etcd.

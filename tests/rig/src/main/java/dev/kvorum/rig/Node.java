@@ -5,6 +5,7 @@ import dev.kvorum.api.etcdserverpb.AuthenticateRequest;
 import dev.kvorum.api.etcdserverpb.MaintenanceGrpc;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Ports;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -183,7 +184,7 @@ public final class Node extends ChildProcess {
     start();
     try {
       awaitOutput(READY);
-    } catch (RigException e) {
+    } catch (RuntimeException e) {
       close();
       throw e;
     }
@@ -253,12 +254,10 @@ public final class Node extends ChildProcess {
 
   /// Waits until the member answers and knows a leader.
   public void awaitReady() {
-    try {
-      Await.until(this + " serves in its cluster", Await.LONG, () -> hasEnded() || knowsLeader());
-    } catch (RigException e) {
-      throw new RigException(
-          "%s; last status: %s; log:%n%s%n%s".formatted(e.getMessage(), lastStatus, logTail(), threadDump()));
-    }
+    Await.slowly(
+        () -> "%s serves; last status: %s; log:%n%s%n%s".formatted(this, lastStatus, logTail(), threadDump()),
+        Await.LONG,
+        () -> hasEnded() || knowsLeader());
     requireNotEnded();
   }
 

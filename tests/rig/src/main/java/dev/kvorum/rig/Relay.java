@@ -1,5 +1,6 @@
 package dev.kvorum.rig;
 
+import dev.kvorum.testing.Await;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

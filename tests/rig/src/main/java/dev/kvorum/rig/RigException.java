@@ -1,6 +1,6 @@
 package dev.kvorum.rig;
 
-/// A process or a cluster did not do what the caller waited for.
+/// A process has ended, or has not done what the caller needs.
 public final class RigException extends RuntimeException {
   public RigException(String message) {
     super(message);

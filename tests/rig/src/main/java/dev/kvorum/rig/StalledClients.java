@@ -7,6 +7,7 @@ import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
+import dev.kvorum.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -198,7 +199,7 @@ public final class StalledClients implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    Await.until("no more stalled clients are opened", Await.LONG, () -> !opener.isAlive());
+    Await.until("no more stalled clients are opened", () -> !opener.isAlive());
     try {
       for (Socket socket : sockets) {
         socket.close();

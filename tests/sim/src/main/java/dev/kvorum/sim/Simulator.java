@@ -1,9 +1,9 @@
 package dev.kvorum.sim;
 
+import dev.kvorum.testing.Arguments;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The program behind `bin/sim`.
@@ -41,69 +42,35 @@ public final class Simulator {
           + "       bin/sim --seeds N [--start S] [--minutes M] [--members N] [--keep-going] [--jobs N]";
 
   private final PrintStream out = new PrintStream(new java.io.FileOutputStream(java.io.FileDescriptor.out), true, StandardCharsets.UTF_8);
-  private final List<Long> seeds = new ArrayList<>();
-  private boolean told;
-  private boolean keepGoing;
-  private long count;
-  private long start = new SecureRandom().nextLong() >>> 24;
-  private double minutes = Double.MAX_VALUE;
-  private int membersMax = MEMBERS_MAX;
-  private int jobs = Runtime.getRuntime().availableProcessors();
+  private final List<Long> seeds;
+  private final boolean told;
+  private final boolean keepGoing;
+  private final long count;
+  private final long start;
+  private final double minutes;
+  private final int membersMax;
+  private final int jobs;
 
-  private Simulator() {}
-
-  public static void main(String[] arguments) {
-    Simulator simulator = new Simulator();
-    if (List.of(arguments).contains("--help") || List.of(arguments).contains("-h")) {
-      System.out.println(USAGE);
-      System.exit(0);
+  private Simulator(Arguments arguments) {
+    boolean hasBatchOption = Stream.of("--start", "--minutes", "--keep-going", "--jobs").anyMatch(arguments::has);
+    told = arguments.isGiven("-v");
+    keepGoing = arguments.isGiven("--keep-going");
+    count = arguments.longNumber("--seeds", 0, 1, Long.MAX_VALUE);
+    start = arguments.seed("--start", new SecureRandom().nextLong() >>> 24);
+    minutes = arguments.decimal("--minutes", Double.MAX_VALUE, 0.001, 1e9);
+    membersMax = arguments.number("--members", MEMBERS_MAX, 1, MEMBERS_MAX);
+    jobs = arguments.number("--jobs", Runtime.getRuntime().availableProcessors(), 1, 10_000);
+    seeds =
+        arguments.rest().stream()
+            .map(word -> Arguments.parseNumber("SEED", word, Long.MIN_VALUE, Long.MAX_VALUE))
+            .toList();
+    if (count == 0 ? seeds.isEmpty() || hasBatchOption : !seeds.isEmpty() || told) {
+      throw new IllegalArgumentException("name seeds, or give --seeds, each with its own options");
     }
-    String complaint = simulator.read(arguments);
-    if (complaint != null) {
-      System.err.println("bin/sim: " + complaint + "\n" + USAGE);
-      System.exit(2);
-    }
-    System.exit(simulator.run() ? 0 : 1);
   }
 
-  /// @return what is wrong with them; null when nothing is
-  private @Nullable String read(String[] arguments) {
-    String ofMany = null;
-    int i = 0;
-    try {
-      for (; i < arguments.length; i++) {
-        if (arguments[i].startsWith("--") && !arguments[i].equals("--members")) {
-          ofMany = arguments[i];
-        }
-        switch (arguments[i]) {
-          case "-v" -> told = true;
-          case "--keep-going" -> keepGoing = true;
-          case "--seeds" -> count = Long.parseLong(arguments[++i]);
-          case "--start" -> start = Long.parseLong(arguments[++i]);
-          case "--minutes" -> minutes = Double.parseDouble(arguments[++i]);
-          case "--jobs" -> jobs = Integer.parseInt(arguments[++i]);
-          case "--members" -> membersMax = Integer.parseInt(arguments[++i]);
-          default -> seeds.add(Long.parseLong(arguments[i]));
-        }
-      }
-    } catch (ArrayIndexOutOfBoundsException e) {
-      return arguments[arguments.length - 1] + " needs a number";
-    } catch (NumberFormatException e) {
-      return arguments[i] + " is neither an option nor a number";
-    }
-    if (!seeds.isEmpty() && ofMany != null) {
-      return ofMany + " is not for seeds that are named";
-    }
-    if (seeds.isEmpty() && count <= 0) {
-      return ofMany == null ? "which seed, or how many?" : "--seeds takes more than 0";
-    }
-    if (seeds.isEmpty() && told) {
-      return "-v needs a seed by name";
-    }
-    if (membersMax < 1 || membersMax > MEMBERS_MAX) {
-      return "--members takes 1 to " + MEMBERS_MAX;
-    }
-    return minutes > 0 && jobs >= 1 ? null : "--minutes and --jobs take more than 0";
+  public static void main(String[] arguments) {
+    System.exit(Arguments.readOrExit(arguments, USAGE, Simulator::new).run() ? 0 : 1);
   }
 
   private boolean run() {

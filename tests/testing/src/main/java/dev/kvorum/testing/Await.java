@@ -1,9 +1,12 @@
 package dev.kvorum.testing;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Polls a condition that no response or event reports. The thread parks between two polls, which leaves the processor
 /// to the code under test. An exception of the condition ends the wait.
@@ -13,6 +16,7 @@ public final class Await {
 
   private static final long FIRST_PAUSE_NANOS = 50_000;
   private static final long LONGEST_PAUSE_NANOS = 5_000_000;
+  private static final long LONGEST_SLOW_PAUSE_NANOS = 50_000_000;
 
   /// The condition did not become true within the limit, or before an interrupt.
   public static final class Timeout extends RuntimeException {
@@ -37,8 +41,34 @@ public final class Await {
   /// @param what called after the last poll, so that it can describe the state at that time
   /// @throws Timeout if the condition is not true within the limit
   public static void until(Supplier<String> what, Duration limit, Callable<Boolean> condition) {
+    poll(what, limit, FIRST_PAUSE_NANOS, LONGEST_PAUSE_NANOS, condition);
+  }
+
+  /// Pauses for up to 50 ms. This is for a condition that takes processor time, such as a request to another process.
+  public static void slowly(String what, Callable<Boolean> condition) {
+    slowly(() -> what, LONG, condition);
+  }
+
+  public static void slowly(Supplier<String> what, Duration limit, Callable<Boolean> condition) {
+    poll(what, limit, LONGEST_PAUSE_NANOS, LONGEST_SLOW_PAUSE_NANOS, condition);
+  }
+
+  /// Polls [#slowly] until `poll` returns a value, and returns that value.
+  public static <T> T value(String what, Callable<@Nullable T> poll) {
+    AtomicReference<@Nullable T> value = new AtomicReference<>();
+    slowly(
+        what,
+        () -> {
+          value.set(poll.call());
+          return value.get() != null;
+        });
+    return Objects.requireNonNull(value.get());
+  }
+
+  private static void poll(
+      Supplier<String> what, Duration limit, long firstNanos, long longestNanos, Callable<Boolean> condition) {
     long deadline = System.nanoTime() + limit.toNanos();
-    for (long nanos = FIRST_PAUSE_NANOS; !holds(what, condition); nanos = Math.min(2 * nanos, LONGEST_PAUSE_NANOS)) {
+    for (long nanos = firstNanos; !holds(what, condition); nanos = Math.min(2 * nanos, longestNanos)) {
       if (Thread.currentThread().isInterrupted()) {
         throw new Timeout("interrupted while waiting for: " + what.get());
       }

@@ -1,5 +1,6 @@
 package dev.kvorum.sim.mutant;
 
+import dev.kvorum.testing.Arguments;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,25 +24,30 @@ import java.util.concurrent.Future;
 ///
 /// Exits 0 when every mutant was found, 1 when one was not, 2 when one cannot be planted or it does not understand.
 public final class Mutants {
-  private final Path root;
-  private final List<String> names = new ArrayList<>();
-  private long seedsMax = 5_000;
-  private double minutes = 15;
-  private long start = 1;
-  private int jobs = Runtime.getRuntime().availableProcessors();
-  private boolean listing;
+  private static final String USAGE =
+      "usage: bin/mutants [NAME...] [--seeds N] [--minutes M] [--start S] [--jobs J] [--list]";
 
-  private Mutants(Path root) {
-    this.root = root;
+  private final Path root;
+  private final long seedsMax;
+  private final double minutes;
+  private final long start;
+  private final int jobs;
+  private final boolean listing;
+  private final List<String> names;
+
+  private Mutants(Arguments arguments) {
+    root = Path.of(arguments.first("repository"));
+    seedsMax = arguments.longNumber("--seeds", 5_000, 1, Long.MAX_VALUE);
+    minutes = arguments.decimal("--minutes", 15, 0.001, 1e9);
+    start = arguments.seed("--start", 1);
+    jobs = arguments.number("--jobs", Runtime.getRuntime().availableProcessors(), 1, 10_000);
+    listing = arguments.isGiven("--list");
+    names = arguments.rest();
   }
 
   /// @param arguments the root of the sources, then what the user said
   public static void main(String[] arguments) throws Exception {
-    Mutants mutants = new Mutants(Path.of(arguments[0]));
-    if (!mutants.understands(List.of(arguments).subList(1, arguments.length))) {
-      System.err.println("usage: bin/mutants [NAME...] [--seeds N] [--minutes M] [--start S] [--jobs J] [--list]");
-      System.exit(2);
-    }
+    Mutants mutants = Arguments.readOrExit(arguments, USAGE, Mutants::new);
     Runtime.getRuntime().addShutdownHook(
         new Thread(() -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
     try {
@@ -50,24 +56,6 @@ public final class Mutants {
       System.err.println("bin/mutants: " + stale.getMessage());
       System.exit(2);
     }
-  }
-
-  private boolean understands(List<String> words) {
-    try {
-      for (int i = 0; i < words.size(); i++) {
-        switch (words.get(i)) {
-          case "--seeds" -> seedsMax = Long.parseLong(words.get(++i));
-          case "--minutes" -> minutes = Double.parseDouble(words.get(++i));
-          case "--start" -> start = Long.parseLong(words.get(++i));
-          case "--jobs" -> jobs = Integer.parseInt(words.get(++i));
-          case "--list" -> listing = true;
-          default -> names.add(words.get(i));
-        }
-      }
-    } catch (NumberFormatException | IndexOutOfBoundsException e) {
-      return false;
-    }
-    return names.stream().noneMatch(name -> name.startsWith("-")) && seedsMax > 0 && minutes > 0 && jobs > 0;
   }
 
   private boolean run() throws Exception {
