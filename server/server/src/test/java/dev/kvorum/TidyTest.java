@@ -315,7 +315,7 @@ class TidyTest {
     String junit = "libraries/junit/src/test/java/dev/kvorum/junit/";
     String interop = "interop/src/test/java/dev/kvorum/interop/";
     assertThat(found)
-        .isSubsetOf(junit + "LifecycleTest.java", junit + "ProcessesTest.java", interop + "recipes/Polling.java");
+        .isSubsetOf(junit + "LifecycleTest.java", interop + "recipes/Polling.java");
   }
 
   @Test

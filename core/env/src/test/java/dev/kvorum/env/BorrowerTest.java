@@ -2,6 +2,7 @@ package dev.kvorum.env;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
 import java.util.ArrayList;
@@ -20,7 +21,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -281,17 +281,10 @@ class BorrowerTest {
     CompletableFuture<Thread> own = new CompletableFuture<>();
     loop.execute(() -> own.complete(Thread.currentThread()));
     Thread thread = own.get(DEADLINE_NANOS, TimeUnit.NANOSECONDS);
-    awaitTrue(() -> LockSupport.getBlocker(thread) == loop && thread.getState() == Thread.State.WAITING);
+    Await.until(
+        "an idle loop", () -> LockSupport.getBlocker(thread) == loop && thread.getState() == Thread.State.WAITING);
     seen.clear();
     return loop;
-  }
-
-  private static void awaitTrue(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + DEADLINE_NANOS;
-    while (!condition.getAsBoolean()) {
-      assertThat(deadline - System.nanoTime()).isPositive();
-      Thread.yield();
-    }
   }
 
   private void note(String what) {

@@ -14,6 +14,7 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.state.alarm.AlarmMember;
 import dev.kvorum.state.alarm.AlarmType;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +33,7 @@ class AlarmClearingTest {
   private static List<AlarmMember> alarmsAfterNoSpace(LiveMember live, long id) throws Exception {
     change(live, AlarmRequest.AlarmAction.ACTIVATE, id, AlarmType.NOSPACE);
     live.alarm(AlarmRequest.getDefaultInstance());
-    LiveMember.awaitThat("room", () -> !live.member.alarms().contains(new AlarmMember(id, AlarmType.NOSPACE)));
+    Await.until("room", () -> !live.member.alarms().contains(new AlarmMember(id, AlarmType.NOSPACE)));
     live.alarm(AlarmRequest.getDefaultInstance());
     return live.member.alarms();
   }
@@ -57,7 +58,7 @@ class AlarmClearingTest {
       assertThat(alarmsAfterNoSpace(live, other)).hasSize(2);
 
       change(live, AlarmRequest.AlarmAction.DEACTIVATE, 0, AlarmType.CORRUPT);
-      LiveMember.awaitThat("no alarm", () -> live.member.alarms().isEmpty());
+      Await.until("no alarm", () -> live.member.alarms().isEmpty());
       assertThat(live.put("k", "v")).isEqualTo(2);
     }
   }

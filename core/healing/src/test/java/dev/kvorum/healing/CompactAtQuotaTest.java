@@ -17,6 +17,7 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.peer.PeerMonitor;
 import dev.kvorum.member.request.Caller;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -62,7 +63,7 @@ class CompactAtQuotaTest {
       var add = MemberAddRequest.newBuilder().addAllPeerURLs(LiveCluster.urls("etcd")).setIsLearner(true).build();
       LiveMember.ask(reply -> live.member.cluster().memberAdd(add, Caller.LOCAL, reply));
       long etcd = cluster.join("etcd").member.memberId();
-      LiveMember.awaitThat("the warning", () -> hasReported(live, HealingStep.DISABLED));
+      Await.until("the warning", () -> hasReported(live, HealingStep.DISABLED));
       assertThatThrownBy(
               () -> {
                 for (int i = 0; i < 1_000; i++) {
@@ -71,12 +72,12 @@ class CompactAtQuotaTest {
               })
           .hasMessageContaining("database space exceeded");
       int asked = questionsToEtcd.get();
-      LiveMember.awaitThat("some checks", () -> questionsToEtcd.get() > asked + 5);
+      Await.until("some checks", () -> questionsToEtcd.get() > asked + 5);
       assertThat(hasReported(live, HealingStep.COMPACTED)).isFalse();
 
       var remove = MemberRemoveRequest.newBuilder().setID(etcd).build();
       LiveMember.ask(reply -> live.member.cluster().memberRemove(remove, Caller.LOCAL, reply));
-      LiveMember.awaitThat("the end of the alarm", () -> hasReported(live, HealingStep.ALARM_CLEARED));
+      Await.until("the end of the alarm", () -> hasReported(live, HealingStep.ALARM_CLEARED));
       live.put("k", "v");
     }
   }

@@ -25,6 +25,7 @@ import dev.kvorum.member.rpc.Rpc;
 import dev.kvorum.member.watch.WatchSession;
 import dev.kvorum.member.watch.WatcherScan;
 import dev.kvorum.state.request.Request;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
 import dev.kvorum.wal.WalOptions;
@@ -88,7 +89,7 @@ class DamagedFilesTest {
   }
 
   private static String awaitFinding(LiveMember live) {
-    LiveMember.awaitThat("a report", () -> !live.healing.isEmpty());
+    Await.until("a report", () -> !live.healing.isEmpty());
     assertThat(live.healing.getFirst().step()).isEqualTo(HealingStep.DAMAGE_FOUND);
     assertThat(live.halts).isEmpty();
     return live.healing.getFirst().why();
@@ -143,10 +144,10 @@ class DamagedFilesTest {
     RangeResponse expected;
     try (LiveMember live = LiveMember.start(config, HEALING)) {
       live.put("account", VALUE + "v".repeat(300_000));
-      LiveMember.awaitThat("a key index", () -> Files.exists(config.indexFile()));
+      Await.until("a key index", () -> Files.exists(config.indexFile()));
       live.delete("account");
       live.compact(live.put("kept", "1"), true);
-      LiveMember.awaitThat("an obsolete segment", () -> putAndFindStart(live, config) > 20);
+      Await.until("an obsolete segment", () -> putAndFindStart(live, config) > 20);
       expected = live.all();
     }
     changeAmount(config.dbFile()); // in free pages
@@ -218,8 +219,8 @@ class DamagedFilesTest {
       WatchSession session = live.member.watches().openForClient(() -> {});
       session.create(WatchCreateRequest.newBuilder().setKey(LiveMember.bytes("account")).setStartRevision(1).build());
 
-      LiveMember.awaitThat("the damage is found", live.member.damage()::isFound);
-      LiveMember.awaitThat(
+      Await.until("the damage is found", live.member.damage()::isFound);
+      Await.until(
           "the watcher has passed the revision",
           () -> {
             CompletableFuture<WatcherScan.Result> watchers = new CompletableFuture<>();

@@ -25,6 +25,7 @@ import dev.kvorum.state.alarm.AlarmMember;
 import dev.kvorum.state.alarm.AlarmType;
 import dev.kvorum.state.backend.RevisionKey;
 import dev.kvorum.state.keys.StoredKv;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
 import java.io.IOException;
@@ -103,7 +104,7 @@ class HashComparisonTest {
   }
 
   private static String awaitQuarantine(LiveCluster cluster, LiveMember wrong) {
-    LiveMember.awaitThat("the quarantine", wrong.member.damage()::isFound);
+    Await.until("the quarantine", wrong.member.damage()::isFound);
     assertThat(cluster.members).filteredOn(live -> live.member.damage().isFound()).containsExactly(wrong);
     return mismatches(wrong).getLast().why();
   }
@@ -199,12 +200,12 @@ class HashComparisonTest {
       awaitQuarantine(cluster, first);
       leader.compact(6, true);
       AlarmMember alarm = new AlarmMember(first.member.memberId(), AlarmType.CORRUPT);
-      LiveMember.awaitThat("the alarm", () -> leader.member.alarms().contains(alarm));
+      Await.until("the alarm", () -> leader.member.alarms().contains(alarm));
 
       LiveMember third = cluster.members.stream().filter(live -> live != leader && live != first).findAny().get();
       LiveMember second = restartEdited(cluster, third, put(2, 0, "k2", "other"));
       for (LiveMember live : List.of(leader, second)) {
-        LiveMember.awaitThat(
+        Await.until(
             "the report", () -> mismatches(live).stream().anyMatch(event -> event.next().contains("decide which")));
         assertThat(live.member.damage().isFound()).isFalse();
       }
@@ -258,7 +259,7 @@ class HashComparisonTest {
         write(cluster.leader(), random);
         cluster.network.heal();
         int wanted = slices.get() + 30;
-        LiveMember.awaitThat("comparisons", () -> slices.get() >= wanted);
+        Await.until("comparisons", () -> slices.get() >= wanted);
       }
       assertThat(all).flatMap(HashComparisonTest::mismatches).isEmpty();
     }

@@ -31,6 +31,7 @@ import dev.kvorum.member.rpc.Rpc;
 import dev.kvorum.member.watch.WatchSession;
 import dev.kvorum.state.request.AuthRequest;
 import dev.kvorum.state.request.AuthRequest.Permission;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -69,7 +70,7 @@ class CoordinationTest {
       assertThat(List.of(first.getKey(), first.getRangeEnd())).containsExactly(bytes("busy"), bytes(""));
       assertThat(List.of(first.getClient(), first.getUser())).containsExactly("10.0.0.2:2", "ann");
       assertThat(first.getQueuedBytes()).isPositive();
-      LiveMember.awaitThat("all is read", () -> slow.poll() == null);
+      Await.until("all is read", () -> slow.poll() == null);
       assertThat(watchers(live, WatchersRequest.newBuilder()).getLagging()).isZero();
     }
   }

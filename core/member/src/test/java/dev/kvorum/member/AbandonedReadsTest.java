@@ -9,6 +9,7 @@ import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.request.WaitQueue;
 import dev.kvorum.state.request.Request;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,12 +36,12 @@ class AbandonedReadsTest {
           lifetime.release();
           lifetimes.add(lifetime);
         }
-        LiveMember.awaitThat("the reads wait", () -> waiting(follower) >= 1_000);
+        Await.until("the reads wait", () -> waiting(follower) >= 1_000);
         assertThat(calls.usedBytes()).isEqualTo(100_000);
 
         lifetimes.forEach(Lifetime::end);
 
-        LiveMember.awaitThat("the reads are gone", () -> calls.usedBytes() == 0 && waiting(follower) == 0);
+        Await.until("the reads are gone", () -> calls.usedBytes() == 0 && waiting(follower) == 0);
       }
     }
   }

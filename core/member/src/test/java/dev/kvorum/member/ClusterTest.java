@@ -28,6 +28,7 @@ import dev.kvorum.raft.Message;
 import dev.kvorum.state.RequestCodec;
 import dev.kvorum.state.RequestHeader;
 import dev.kvorum.state.request.Request;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,7 +134,7 @@ class ClusterTest {
                         .defragment(DefragmentRequest.getDefaultInstance(), Caller.LOCAL, reply));
         cluster.network.heal();
         long index = leader.member.appliedIndex();
-        LiveMember.awaitThat("round " + round, () -> behind.member.appliedIndex() >= index);
+        Await.until("round " + round, () -> behind.member.appliedIndex() >= index);
         defragmented.get(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS);
       }
       cluster.converge();
@@ -171,7 +172,7 @@ class ClusterTest {
       assertThat(late.member.isLearner()).isTrue();
       cluster.converge();
       ask(reply -> late.member.cluster().memberPromote(promote, Caller.LOCAL, reply));
-      LiveMember.awaitThat("a voter", () -> !late.member.isLearner());
+      Await.until("a voter", () -> !late.member.isLearner());
       late.put("k", "w");
       cluster.converge();
 
@@ -182,7 +183,7 @@ class ClusterTest {
                   .cluster()
                   .memberRemove(
                       MemberRemoveRequest.newBuilder().setID(first.member.memberId()).build(), Caller.LOCAL, reply));
-      LiveMember.awaitThat("the other leads", late.member::isLeader);
+      Await.until("the other leads", late.member::isLeader);
       assertThat(late.member.membership().members()).hasSize(1);
       late.put("k", "x");
       assertThat(late.all().getKvs(0).getVersion()).isEqualTo(3);
@@ -199,7 +200,7 @@ class ClusterTest {
           .isThrownBy(() -> ask(reply -> heir.member.maintenance().moveLeader(move, Caller.LOCAL, reply)))
           .satisfies(why -> assertThat(why.error()).isEqualTo(EtcdError.NOT_LEADER));
       ask(reply -> old.member.maintenance().moveLeader(move, Caller.LOCAL, reply));
-      LiveMember.awaitThat("the heir leads", heir.member::isLeader);
+      Await.until("the heir leads", heir.member::isLeader);
       Semaphore done = new Semaphore(0);
       heir.member.handOver(done::release);
       assertThat(done.tryAcquire(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
@@ -225,12 +226,12 @@ class ClusterTest {
 
       LiveMember leader = cluster.leader();
       cluster.network.cutOff(leader.member.memberId());
-      LiveMember.awaitThat(
+      Await.until(
           "another leader",
           () -> cluster.members.stream().anyMatch(live -> live != leader && live.member.isLeader()));
       assertThat(keepAlive(follower, 7)).isEqualTo(60);
       cluster.network.heal();
-      LiveMember.awaitThat("one leader", () -> !leader.member.isLeader());
+      Await.until("one leader", () -> !leader.member.isLeader());
       assertThat(keepAlive(leader, 7)).isEqualTo(60);
       cluster.converge();
     }
@@ -252,7 +253,7 @@ class ClusterTest {
     try (LiveCluster cluster = LiveCluster.found(root, 3, UNCHECKED)) {
       LiveMember follower = cluster.follower();
       cluster.network.cutOff(follower.member.memberId());
-      LiveMember.awaitThat("no leader", () -> !follower.member.hasLeader());
+      Await.until("no leader", () -> !follower.member.hasLeader());
       MemberAddRequest add =
           MemberAddRequest.newBuilder().addAllPeerURLs(LiveCluster.urls("late")).setIsLearner(true).build();
       var added = LiveMember.call(reply -> follower.member.cluster().memberAdd(add, Caller.LOCAL, reply));
@@ -273,7 +274,7 @@ class ClusterTest {
           .service(only.memberId())
           .receive(new Message.Propose(only.memberId(), 1, List.of(Entry.normal(0, 0, lower))));
       Path snapshots = only.config().snapDir();
-      LiveMember.awaitThat("a snapshot", () -> {
+      Await.until("a snapshot", () -> {
         String[] files = snapshots.toFile().list();
         return files != null && Stream.of(files).anyMatch(file -> file.endsWith(".snap"));
       });

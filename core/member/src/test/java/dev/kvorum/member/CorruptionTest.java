@@ -17,6 +17,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disks;
 import dev.kvorum.member.config.CorruptionOptions;
 import dev.kvorum.state.alarm.AlarmMember;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -59,7 +60,7 @@ class CorruptionTest {
   private static void awaitAlarm(LiveCluster cluster, long accused) {
     AlarmMember alarm = new AlarmMember(accused, dev.kvorum.state.alarm.AlarmType.CORRUPT);
     for (LiveMember live : cluster.members) {
-      LiveMember.awaitThat(
+      Await.until(
           "the alarm",
           () -> {
             List<AlarmMember> raised = live.member.alarms();

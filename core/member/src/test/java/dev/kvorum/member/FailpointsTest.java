@@ -7,6 +7,7 @@ import dev.kvorum.env.Failpoint;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.Caller;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -45,7 +46,7 @@ class FailpointsTest {
       for (int i = 0; i < 10; i++) {
         live.put("k", "v");
       }
-      LiveMember.awaitThat("a snapshot", () -> reached.contains(Failpoint.RAFT_BEFORE_WAL_SAVE_SNAPSHOT));
+      Await.until("a snapshot", () -> reached.contains(Failpoint.RAFT_BEFORE_WAL_SAVE_SNAPSHOT));
     }
   }
 

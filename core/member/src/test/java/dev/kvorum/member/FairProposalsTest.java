@@ -15,6 +15,7 @@ import dev.kvorum.member.request.Lifetime;
 import dev.kvorum.member.request.Resource;
 import dev.kvorum.state.request.Compare;
 import dev.kvorum.state.request.Request;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +91,7 @@ class FairProposalsTest {
         Lifetime lifetime = new Lifetime(null, 1);
         var _ = put(live, NOISY.with(lifetime), "abandoned");
         lifetime.end();
-        LiveMember.awaitThat("the write is dropped", () -> totals(live).dropped() == 1);
+        Await.until("the write is dropped", () -> totals(live).dropped() == 1);
       }
       for (CompletableFuture<byte[]> put : noisy) {
         LiveMember.await(put);

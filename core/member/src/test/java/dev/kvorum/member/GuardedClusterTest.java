@@ -13,6 +13,7 @@ import dev.kvorum.member.request.Login;
 import dev.kvorum.state.request.AuthRequest;
 import dev.kvorum.state.request.AuthRequest.Permission;
 import dev.kvorum.state.request.Request;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -90,7 +91,7 @@ class GuardedClusterTest {
     assertThat(admitted(token)).as("a token that is of no use any more holds nobody up").isCompletedWithValue("");
 
     cluster.network.cutOff(behind.member.memberId());
-    LiveMember.awaitThat("no leader", () -> !behind.member.hasLeader());
+    Await.until("no leader", () -> !behind.member.hasLeader());
     assertThat(admitted("stray.999999")).as("nor one of another cluster, without a leader").isCompletedWithValue("");
   }
 

@@ -13,6 +13,7 @@ import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.StateOptions;
 import dev.kvorum.state.keys.IndexFile;
 import dev.kvorum.state.keys.IndexOrigin;
+import dev.kvorum.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ class IndexFileJobTest {
   }
 
   private void awaitFile() {
-    LiveMember.awaitThat("an index file", () -> Files.exists(config().indexFile()));
+    Await.until("an index file", () -> Files.exists(config().indexFile()));
   }
 
   private IndexOrigin origin() throws IOException {
@@ -82,7 +83,7 @@ class IndexFileJobTest {
     Files.createDirectories(config().memberDir());
     Path file = Files.writeString(config().indexFile(), "damaged");
     try (LiveMember _ = LiveMember.start(config(), Disks.ofThisMachine())) {
-      LiveMember.awaitThat("a new index file", () -> file.toFile().length() != "damaged".length());
+      Await.until("a new index file", () -> file.toFile().length() != "damaged".length());
     }
     assertThat(origin().kind()).isEqualTo(IndexOrigin.Kind.STAMPED_FILE);
   }
@@ -104,7 +105,7 @@ class IndexFileJobTest {
       live.put("a", "value");
       live.put("b", "value");
       assertThat(nearlyFull.await(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
-      LiveMember.awaitThat("the unfinished file is removed", () -> !Files.exists(unfinished));
+      Await.until("the unfinished file is removed", () -> !Files.exists(unfinished));
       assertThat(config().indexFile()).doesNotExist();
       assertThat(live.halts).isEmpty();
     }

@@ -6,6 +6,7 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Disks;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +23,7 @@ class KeysMemoryTest {
 
   /// Makes a call as soon as no values wait for the disk.
   private static void once(Call call) {
-    LiveMember.awaitThat("room in memory", () -> !isRefused(call));
+    Await.until("room in memory", () -> !isRefused(call));
   }
 
   private static boolean isRefused(Call call) throws Exception {

@@ -20,6 +20,7 @@ import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.state.RequestCodec;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,8 +52,8 @@ class LeaderlessTest {
       cluster.converge();
       LiveMember alone = cluster.follower();
       cluster.network.cutOff(alone.member.memberId());
-      LiveMember.awaitThat("no leader", () -> !alone.member.hasLeader());
-      LiveMember.awaitThat("told that it is lost", () -> alone.leadersLost.get() == 1);
+      Await.until("no leader", () -> !alone.member.hasLeader());
+      Await.until("told that it is lost", () -> alone.leadersLost.get() == 1);
 
       StatusResponse status =
           StatusResponse.parseFrom(
@@ -76,7 +77,7 @@ class LeaderlessTest {
       assertThat(read).isNotDone();
       assertThat(members).isNotDone();
       cluster.network.heal();
-      LiveMember.awaitThat("a leader", alone.member::hasLeader);
+      Await.until("a leader", alone.member::hasLeader);
       assertThat(RangeResponse.parseFrom(LiveMember.await(get(alone, false))).getKvsCount()).isEqualTo(1);
       assertThat(MemberListResponse.parseFrom(LiveMember.await(list(alone, true))).getMembersCount()).isEqualTo(3);
     }
@@ -88,7 +89,7 @@ class LeaderlessTest {
     try (LiveCluster cluster = LiveCluster.found(root, 3, UnaryOperator.identity())) {
       LiveMember alone = cluster.follower();
       cluster.network.cutOff(alone.member.memberId());
-      LiveMember.awaitThat("no leader", () -> !alone.member.hasLeader());
+      Await.until("no leader", () -> !alone.member.hasLeader());
       String value = "v".repeat(400_000);
       List<CompletableFuture<byte[]>> puts = new ArrayList<>();
       for (int i = 0; i < 8; i++) {

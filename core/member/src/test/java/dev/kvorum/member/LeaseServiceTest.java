@@ -8,6 +8,7 @@ import dev.kvorum.api.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
 import dev.kvorum.api.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kvorum.member.request.Caller;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -61,9 +62,7 @@ class LeaseServiceTest {
       live.grant(1, 1);
       live.put("a", "v", 1);
       clock.release();
-      while (live.timeToLive(1).getTTL() >= 0) {
-        // a call takes a turn of the apply loop, which has its scans to make in between
-      }
+      Await.until("the end of the lease", () -> live.timeToLive(1).getTTL() < 0);
       LeaseKeepAliveResponse late = LeaseKeepAliveResponse.parseFrom(LiveMember.await(keepAlive(live, 1)));
       assertThat(late.getTTL()).isZero();
       assertThat(live.all().getCount()).isZero();

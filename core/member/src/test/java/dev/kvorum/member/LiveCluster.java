@@ -8,6 +8,7 @@ import dev.kvorum.member.bootstrap.Origin;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.peer.RemoteCluster;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,7 +144,7 @@ public final class LiveCluster implements AutoCloseable {
 
   /// Waits for a leader and returns it.
   public LiveMember leader() {
-    LiveMember.awaitThat("a leader", () -> members.stream().anyMatch(live -> live.member.isLeader()));
+    Await.until("a leader", () -> members.stream().anyMatch(live -> live.member.isLeader()));
     return members.stream().filter(live -> live.member.isLeader()).findFirst().orElseThrow();
   }
 
@@ -157,7 +158,7 @@ public final class LiveCluster implements AutoCloseable {
   public void awaitApplied() {
     long index = leader().member.appliedIndex();
     for (LiveMember live : members) {
-      LiveMember.awaitThat("applied " + index, () -> live.member.appliedIndex() >= index);
+      Await.until("applied " + index, () -> live.member.appliedIndex() >= index);
     }
   }
 

@@ -37,10 +37,10 @@ import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.state.request.Request;
+import dev.kvorum.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -180,7 +180,7 @@ public final class LiveMember implements AutoCloseable {
   public void close() throws IOException, InterruptedException {
     member.stop(TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS));
     // The database stays locked while a worker reads it, for example to hash the keys for a peer.
-    awaitThat("idle workers", () -> workers.getActiveCount() == 0);
+    Await.until("idle workers", () -> workers.getActiveCount() == 0);
   }
 
   /// Keeps all workers busy until the result is run.
@@ -283,19 +283,6 @@ public final class LiveMember implements AutoCloseable {
 
   public AlarmResponse alarm(AlarmRequest request) throws Exception {
     return AlarmResponse.parseFrom(ask(reply -> member.maintenance().alarm(request, Caller.LOCAL, reply)));
-  }
-
-  /// Polls a condition that no answer or event reports. An exception of the condition fails the test.
-  public static void awaitThat(String what, Callable<Boolean> condition) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
-    try {
-      while (!condition.call()) {
-        assertThat(System.nanoTime() - deadline).as("waiting for %s", what).isNegative();
-        Thread.yield();
-      }
-    } catch (Exception e) {
-      throw new AssertionError("waiting for " + what, e);
-    }
   }
 
   public static ByteString bytes(String text) {

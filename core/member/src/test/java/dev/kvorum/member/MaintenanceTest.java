@@ -23,6 +23,7 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.StreamReply;
+import dev.kvorum.testing.Await;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -271,15 +272,14 @@ class MaintenanceTest {
     AutoCompaction byAge = new AutoCompaction.ByAge(TimeUnit.MILLISECONDS.toNanos(200));
     MemberConfig aged = LiveMember.config(directory).withCompaction(compaction -> compaction.withAuto(byAge));
     try (LiveMember live = LiveMember.start(aged, Disks.ofThisMachine())) {
-      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LiveMember.DEADLINE_SECONDS);
-      long compacted = -1;
-      for (int i = 0; compacted < 5 && System.nanoTime() < deadline; i++) {
-        live.put("k", "v" + i);
-        try (var view = live.member.view()) {
-          compacted = view.compactRevision();
-        }
-      }
-      assertThat(compacted).isGreaterThanOrEqualTo(5);
+      Await.until(
+          "a compaction",
+          () -> {
+            live.put("k", "v");
+            try (var view = live.member.view()) {
+              return view.compactRevision() >= 5;
+            }
+          });
     }
   }
 

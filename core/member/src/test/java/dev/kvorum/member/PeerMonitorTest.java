@@ -10,6 +10,7 @@ import dev.kvorum.member.peer.PeerMonitor;
 import dev.kvorum.member.peer.PeerState;
 import dev.kvorum.member.peer.PeerState.Program;
 import dev.kvorum.member.peer.PeerView;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -35,7 +36,7 @@ class PeerMonitorTest {
   private static PeerState await(LiveCluster cluster, Predicate<PeerState> condition) throws Exception {
     AtomicReference<PeerState> seen = new AtomicReference<>();
     long id = cluster.members.getLast().member.memberId();
-    LiveMember.awaitThat(
+    Await.until(
         "the state of the peer",
         () -> {
           seen.set(cluster.members.getFirst().member.peerView().of(id));

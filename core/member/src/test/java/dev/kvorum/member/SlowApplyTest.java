@@ -9,6 +9,7 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,13 +47,13 @@ class SlowApplyTest {
         for (int i = 0; i <= LAG_MAX; i++) {
           var _ = live.putSoon("k", "v");
         }
-        LiveMember.awaitThat("applying lags", () -> member.committedIndex() - member.appliedIndex() > LAG_MAX);
+        Await.until("applying lags", () -> member.committedIndex() - member.appliedIndex() > LAG_MAX);
 
         assertThatThrownBy(() -> live.put("k", "v")).hasMessageContaining("too many requests");
         LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(LEASE).build();
         var _ = LiveMember.call(reply -> member.leases().revoke(revoke, Caller.LOCAL, reply));
       }
-      LiveMember.awaitThat("the lease's key is gone", () -> keys(member) == 1);
+      Await.until("the lease's key is gone", () -> keys(member) == 1);
     }
   }
 

@@ -16,6 +16,7 @@ import dev.kvorum.state.RequestCodec;
 import dev.kvorum.state.RequestHeader;
 import dev.kvorum.state.membership.MemberIds;
 import dev.kvorum.state.request.Request;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,11 +84,11 @@ class SlowDiskTest {
         lifetimes.add(new Lifetime(null, 1));
         puts.add(putCharged(live, "k" + i, lifetimes.getLast()));
       }
-      LiveMember.awaitThat("a full backlog", () -> waitingOf(live) >= 29);
+      Await.until("a full backlog", () -> waitingOf(live) >= 29);
       lifetimes.forEach(Lifetime::end);
-      LiveMember.awaitThat("refusals", () -> refusedOf(puts) >= 29);
+      Await.until("refusals", () -> refusedOf(puts) >= 29);
       goesOn.countDown();
-      LiveMember.awaitThat("all outcomes", () -> puts.stream().allMatch(CompletableFuture::isDone));
+      Await.until("all outcomes", () -> puts.stream().allMatch(CompletableFuture::isDone));
       assertThat(live.all().getCount()).isEqualTo(40 - refusedOf(puts)).isPositive();
     }
   }
@@ -109,7 +110,7 @@ class SlowDiskTest {
       for (CompletableFuture<byte[]> put : puts) {
         LiveMember.await(put);
       }
-      LiveMember.awaitThat("the end of all charges", () -> memory.usedBytes() == 0);
+      Await.until("the end of all charges", () -> memory.usedBytes() == 0);
     }
   }
 
@@ -122,7 +123,7 @@ class SlowDiskTest {
       for (int i = 0; waitingOf(live) == 0; i++) {
         assertThat(i).isLessThan(40);
         CompletableFuture<byte[]> put = live.putSoon("k" + i, VALUE);
-        LiveMember.awaitThat("an outcome or a wait", () -> put.isDone() || waitingOf(live) > 0);
+        Await.until("an outcome or a wait", () -> put.isDone() || waitingOf(live) > 0);
       }
       List<Entry> both = List.of(put(0, 0, "large", VALUE + VALUE), put(0, 0, "small", ""));
       network.service(id).receive(new Message.Propose(id, 1, both));
@@ -149,7 +150,7 @@ class SlowDiskTest {
       hang(".wal");
       appends.forEach(network.service(id)::receive);
       network.service(id).receive(new Message.Heartbeat(id, 1, 100, 0, Bytes.EMPTY));
-      LiveMember.awaitThat("the last message", () -> live.member.raftTerm() >= 100);
+      Await.until("the last message", () -> live.member.raftTerm() >= 100);
       assertThat((live.member.committedIndex() - last) * VALUE.length())
           .isBetween(memory.share(Part.WRITES), memory.share(Part.WRITES) + VALUE.length());
       goesOn.countDown();

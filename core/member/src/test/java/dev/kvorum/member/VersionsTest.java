@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Disks;
 import dev.kvorum.state.request.Request;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.Objects;
@@ -44,7 +45,7 @@ class VersionsTest {
   void aDowngradeIsOverOnceAllMembersRunItsTarget() throws Exception {
     append(new Request.DowngradeInfoSet(true, "3.7.0"));
     try (LiveMember live = LiveMember.start(directory)) {
-      LiveMember.awaitThat("the end of the downgrade", () -> !live.status().getDowngradeInfo().getEnabled());
+      Await.until("the end of the downgrade", () -> !live.status().getDowngradeInfo().getEnabled());
     }
   }
 
@@ -54,7 +55,7 @@ class VersionsTest {
     append(new Request.DowngradeVersionTest("3.7.0"), new Request.DowngradeInfoSet(true, "3.6.0"));
     try (LiveMember live = LiveMember.start(LiveMember.config(directory), Disks.ofThisMachine())) {
       Set<String> seen = new LinkedHashSet<>();
-      LiveMember.awaitThat(
+      Await.until(
           "a file of 3.6",
           () -> {
             String cluster = Objects.requireNonNull(live.member.membership().clusterVersion()).toString();

@@ -16,10 +16,11 @@ import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.watch.WatchSession;
 import dev.kvorum.state.request.Request;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,13 +83,17 @@ class WatchMemoryTest {
   }
 
   private void readAll(List<Stream> streams, long end) throws Exception {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LiveMember.DEADLINE_SECONDS);
     while (!streams.stream().allMatch(stream -> stream.next == end)) {
-      assertThat(System.nanoTime()).as("time").isLessThan(deadline);
-      for (Stream stream : streams) {
-        stream.take();
-      }
+      Await.until("a response", () -> takeFromEach(streams));
     }
+  }
+
+  private static boolean takeFromEach(List<Stream> streams) throws Exception {
+    boolean tookAny = false;
+    for (Stream stream : streams) {
+      tookAny |= stream.take();
+    }
+    return tookAny;
   }
 
   private long putLarge() throws Exception {
@@ -108,14 +113,11 @@ class WatchMemoryTest {
     for (int i = 0; i < 100; i++) {
       new Stream(from(2));
     }
-    LiveMember.awaitThat("the room is full", memory::hasWaiters);
-    WatchSession small = live.member.watches().open(() -> {});
-    small.create(from(2).setKey(bytes("small")).build());
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LiveMember.DEADLINE_SECONDS);
+    Await.until("the room is full", memory::hasWaiters);
+    TestWatch small = new TestWatch(live);
+    small.create(from(2).setKey(bytes("small")));
     for (int events = 0; events < PUTS; ) {
-      assertThat(System.nanoTime()).as("time").isLessThan(deadline);
-      Encoded response = small.poll();
-      events += response == null ? 0 : WatchResponse.parseFrom(response.toByteArray()).getEventsCount();
+      events += small.next().getEventsCount();
     }
     assertThat(memory.usedBytes()).isLessThan(SHARE_BYTES + 2 * SLACK_BYTES);
   }
@@ -125,7 +127,7 @@ class WatchMemoryTest {
   void aMemberThatStopsGivesBackWhatItsOpenStreamsHold() throws Exception {
     putLarge();
     Stream stream = new Stream(from(2));
-    LiveMember.awaitThat("history is read", () -> memory.usedBytes() > SLACK_BYTES);
+    Await.until("history is read", () -> memory.usedBytes() > SLACK_BYTES);
     live.close();
     assertThat(memory.usedBytes()).isZero();
     assertThat(memory.connectionBytes()).isZero();
@@ -140,16 +142,19 @@ class WatchMemoryTest {
 
   /// Makes a change once there is room for it: the disk is slower than the test.
   private static long once(Change change) throws Exception {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LiveMember.DEADLINE_SECONDS);
-    while (true) {
-      try {
-        return change.make();
-      } catch (EtcdException full) {
-        assertThat(full.text()).isEqualTo(MemoryBudget.refusal().text());
-        assertThat(System.nanoTime()).as("time").isLessThan(deadline);
-        Thread.onSpinWait();
-      }
-    }
+    AtomicLong revision = new AtomicLong();
+    Await.until(
+        "room",
+        () -> {
+          try {
+            revision.set(change.make());
+            return true;
+          } catch (EtcdException full) {
+            assertThat(full.text()).isEqualTo(MemoryBudget.refusal().text());
+            return false;
+          }
+        });
+    return revision.get();
   }
 
   private long put(String key) throws Exception {
@@ -183,9 +188,7 @@ class WatchMemoryTest {
       streams.add(new Stream(from(2)));
     }
     for (Stream stream : streams) {
-      while (!stream.take()) {
-        Thread.onSpinWait(); // created
-      }
+      Await.until("the creation", stream::take);
     }
     long last = putLarge();
     readAll(streams, last + 1);
@@ -200,7 +203,7 @@ class WatchMemoryTest {
     for (int i = 0; i < 30; i++) {
       idle.add(new Stream(from(2)));
     }
-    LiveMember.awaitThat("a shortage of memory", live.member.watches()::isShortOfMemory);
+    Await.until("a shortage of memory", live.member.watches()::isShortOfMemory);
     Stream reader = new Stream(from(2));
     assertThat(memory.usedBytes()).isLessThan(SHARE_BYTES + SLACK_BYTES);
     idle.forEach(stream -> stream.session.close());
@@ -230,7 +233,7 @@ class WatchMemoryTest {
   void aRevisionThatIsLargerThanTheShareArrivesWithinIt() throws Exception {
     putDistinctKeys();
     Stream synced = new Stream(from(PUTS + 2).setPrevKv(true));
-    LiveMember.awaitThat("it is created", synced::take);
+    Await.until("it is created", synced::take);
     long deletion = deleteAll();
     long last = live.put("a", "");
     List<Stream> streams = new ArrayList<>(List.of(synced));
@@ -241,7 +244,7 @@ class WatchMemoryTest {
     assertThat(streams).allMatch(stream -> stream.events == PUTS + 1);
     assertThat(mostBytes).isLessThan(SHARE_BYTES + SLACK_BYTES);
     streams.forEach(stream -> stream.session.close());
-    LiveMember.awaitThat("all is released", () -> memory.usedBytes() == 0 && memory.connectionBytes() == 0);
+    Await.until("all is released", () -> memory.usedBytes() == 0 && memory.connectionBytes() == 0);
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.kvorum.member;
 
-import static dev.kvorum.member.LiveMember.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
@@ -8,6 +7,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.member.watch.WatchHub;
 import dev.kvorum.member.watch.WatchSession;
 import dev.kvorum.state.keys.Event;
+import dev.kvorum.testing.Await;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,11 +25,11 @@ class WatchOutboxTest {
       WatchSession session = watching(hub);
       live.put("k", "1");
       live.put("k", "2");
-      awaitThat("both wait", () -> hub.pendingEvents() == 2);
+      Await.until("both wait", () -> hub.pendingEvents() == 2);
       assertThat(session.poll()).isNotNull();
       assertThat(hub.pendingEvents()).isOne();
       session.close();
-      awaitThat("none waits", () -> hub.pendingEvents() == 0);
+      Await.until("none waits", () -> hub.pendingEvents() == 0);
     }
   }
 
@@ -38,8 +38,8 @@ class WatchOutboxTest {
     try (LiveMember live = LiveMember.start(directory)) {
       WatchSession session = watching(live.member.watches());
       WeakReference<byte[]> record = publishOne(live.member);
-      awaitThat("it is taken", () -> session.poll() != null);
-      awaitThat("it is collected", () -> isCollected(record));
+      Await.until("it is taken", () -> session.poll() != null);
+      Await.until("it is collected", () -> isCollected(record));
     }
   }
 
@@ -48,14 +48,14 @@ class WatchOutboxTest {
   void aClosedStreamIsNotKeptUntilItsNextProgressNotification() throws Exception {
     try (LiveMember live = LiveMember.start(directory)) {
       WeakReference<WatchSession> session = closedSession(live.member.watches());
-      awaitThat("it is collected", () -> isCollected(session));
+      Await.until("it is collected", () -> isCollected(session));
     }
   }
 
   private static WeakReference<WatchSession> closedSession(WatchHub hub) {
     WatchSession session = hub.open(() -> {});
     session.create(WatchCreateRequest.newBuilder().setKey(LiveMember.bytes("k")).setProgressNotify(true).build());
-    awaitThat("it is created", () -> session.poll() != null);
+    Await.until("it is created", () -> session.poll() != null);
     session.close();
     return new WeakReference<>(session);
   }
@@ -63,7 +63,7 @@ class WatchOutboxTest {
   private static WatchSession watching(WatchHub hub) {
     WatchSession session = hub.open(() -> {});
     session.create(WatchCreateRequest.newBuilder().setKey(LiveMember.bytes("k")).build());
-    awaitThat("it is created", () -> session.poll() != null);
+    Await.until("it is created", () -> session.poll() != null);
     return session;
   }
 

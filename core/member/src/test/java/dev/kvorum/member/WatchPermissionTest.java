@@ -14,6 +14,7 @@ import dev.kvorum.member.request.Login;
 import dev.kvorum.member.watch.ResumingClient;
 import dev.kvorum.state.request.AuthRequest;
 import dev.kvorum.state.request.AuthRequest.Permission;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -81,7 +82,7 @@ class WatchPermissionTest {
   void theStreamOfGosClientEndsAndTheResumedWatcherIsRefusedWithTheReason() throws Exception {
     TestWatch watch = watchBoth(ResumingClient.GO);
     revoke();
-    LiveMember.awaitThat("the stream is to end", () -> watch.session.status() != null);
+    Await.until("the stream is to end", () -> watch.session.status() != null);
     assertThat(watch.session.status()).extracting(EtcdException::code).isEqualTo(GrpcCode.UNAVAILABLE);
     assertThat(watch.session.poll()).isNull();
     TestWatch resumed = new TestWatch(live);

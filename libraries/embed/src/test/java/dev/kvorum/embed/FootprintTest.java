@@ -9,6 +9,7 @@ import dev.kvorum.client.Etcd;
 import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.Keys;
 import dev.kvorum.client.Watch;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Tier;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -45,11 +46,12 @@ class FootprintTest {
 
     assertThat(descriptors()).isLessThanOrEqualTo(descriptorsBefore); // before a collection could close any
     assertThat(Heap.objectBytes() - heapBefore).as("heap").isLessThan(MIB);
-    long deadlineNanos = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-    while (Heap.directBytes() - directBefore >= MIB && System.nanoTime() - deadlineNanos < 0) {
-      System.gc();
-    }
-    assertThat(Heap.directBytes() - directBefore).as("direct buffers").isLessThan(MIB);
+    Await.until(
+        "the direct buffers are freed",
+        () -> {
+          System.gc();
+          return Heap.directBytes() - directBefore < MIB;
+        });
   }
 
   /// In memory, with a manual clock, on disk, or with ports. The client leaves a watch and a lock open.

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.kvorum.junit.ChildMessage.Kind;
+import dev.kvorum.testing.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -117,13 +117,9 @@ class ProcessesTest {
     }
 
     assertThat(started).as("the child JVM, the watchdog and the program").hasSize(3);
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
     for (ProcessHandle process : started) {
       // A process that nobody has reaped is alive for Java, but has no command.
-      while (process.isAlive() && process.info().command().isPresent()) {
-        assertThat(System.nanoTime() - deadline).as("%s", process.info()).isNegative();
-        Thread.sleep(20);
-      }
+      Await.until("the end of " + process.info(), () -> !process.isAlive() || process.info().command().isEmpty());
     }
     assertThat(directory).doesNotExist();
   }

@@ -1,6 +1,5 @@
 package dev.kvorum.spring;
 
-import static dev.kvorum.spring.TestApplication.awaitUntil;
 import static dev.kvorum.spring.TestApplication.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +11,7 @@ import dev.kvorum.client.Settings;
 import dev.kvorum.junit.EtcdCluster;
 import dev.kvorum.junit.EtcdMember;
 import dev.kvorum.junit.EtcdTest;
+import dev.kvorum.testing.Await;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.search.Search;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -165,13 +165,13 @@ class ClientTest {
       app.bean(MeterBinder.class).bindTo(meters);
       app.bean(Etcd.class).keys().put("a", "1");
       Search puts = meters.find("etcd.client.requests").tags("method", "etcdserverpb.KV/Put", "outcome", "done");
-      awaitUntil(() -> puts.timers().stream().anyMatch(timer -> timer.count() == 1));
-      awaitUntil(() -> meters.get("etcd.client.connections").gauge().value() == 1);
+      Await.until("a timed put", () -> puts.timers().stream().anyMatch(timer -> timer.count() == 1));
+      Await.until("a connection", () -> meters.get("etcd.client.connections").gauge().value() == 1);
       member.kill();
       assertThatThrownBy(() -> app.bean(Etcd.class).withTimeout(Duration.ofMillis(200)).keys().get("a"))
           .isInstanceOf(RequestException.class);
-      awaitUntil(() -> meters.find("etcd.client.connect.failures").counter() != null);
-      awaitUntil(() -> meters.get("etcd.client.connections").gauge().value() == 0);
+      Await.until("a failed connection", () -> meters.find("etcd.client.connect.failures").counter() != null);
+      Await.until("no connection", () -> meters.get("etcd.client.connections").gauge().value() == 0);
     }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.client.Etcd;
 import dev.kvorum.junit.EtcdCluster;
 import dev.kvorum.junit.EtcdTest;
+import dev.kvorum.testing.Await;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,7 +28,7 @@ class EmbeddedEtcdTest {
       @Autowired Environment environment, @Autowired Etcd etcd, @Autowired EtcdCluster cluster) {
     assertThat(environment.getProperty("url")).isEqualTo("a?b=c");
     etcd.keys().put("app/title", "Sales");
-    TestApplication.awaitUntil(() -> "Sales".equals(environment.getProperty("title")));
+    Await.until("the new title", () -> "Sales".equals(environment.getProperty("title")));
     assertThat(cluster.members()).hasSize(3);
     assertThat(cluster.client().keys().get("team/app/title")).isPresent();
   }

@@ -1,6 +1,5 @@
 package dev.kvorum.spring;
 
-import static dev.kvorum.spring.TestApplication.awaitUntil;
 import static dev.kvorum.spring.TestApplication.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +8,7 @@ import dev.kvorum.client.Etcd;
 import dev.kvorum.junit.EtcdCluster;
 import dev.kvorum.junit.EtcdMember;
 import dev.kvorum.junit.EtcdTest;
+import dev.kvorum.testing.Await;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -35,7 +35,7 @@ class LeaderTest {
         start(
             member.endpoint(), context -> context.addApplicationListener(listener), "etcd.leader.role=billing",
             "etcd.leader.id=" + id, "etcd.leader.ttl=1h");
-    awaitUntil(() -> initiator(app).participants().contains(id));
+    Await.until("a participant", () -> initiator(app).participants().contains(id));
     return app;
   }
 
@@ -53,7 +53,7 @@ class LeaderTest {
 
       boolean hasRun = first.runIfLeader(held -> {
         Thread.ofPlatform().start(isShutdown ? a::close : first.getContext()::yield);
-        awaitUntil(() -> !first.getContext().isLeader());
+        Await.until("the end of the leadership", () -> !first.getContext().isLeader());
         assertThat(CompletableFuture.supplyAsync(() -> first.runIfLeader(later -> {})).join()).isFalse();
         assertThat(initiator(b).participants()).containsExactly("a", "b");
         assertThat(held.isHeld()).isTrue();

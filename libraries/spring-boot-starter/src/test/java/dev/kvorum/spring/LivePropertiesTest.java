@@ -1,6 +1,5 @@
 package dev.kvorum.spring;
 
-import static dev.kvorum.spring.TestApplication.awaitUntil;
 import static dev.kvorum.spring.TestApplication.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.kvorum.client.Etcd;
 import dev.kvorum.junit.EtcdMember;
 import dev.kvorum.junit.EtcdTest;
+import dev.kvorum.testing.Await;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -91,7 +91,7 @@ class LivePropertiesTest {
       etcd.keys().put("app.yaml", "pool.size: 2");
       app.nextChange();
       etcd.keys().put("app.yaml", "pool: [");
-      awaitUntil(() -> app.bean(Service.class).pool().failure().isPresent());
+      Await.until("the failure", () -> app.bean(Service.class).pool().failure().isPresent());
       assertThat(app.property("pool.size")).isEqualTo("2");
       etcd.keys().put("app.yaml", "pool.size: 3");
       assertThat(app.nextChange()).containsExactly("pool.size");
@@ -112,7 +112,7 @@ class LivePropertiesTest {
       etcd.keys().put("app.yaml", "pool.size: 2");
       app.nextChange();
       etcd.keys().put("app.yaml", "pool.size: 3");
-      awaitUntil(() -> app.bean(Service.class).pool().get().size() == 3);
+      Await.until("the new size", () -> app.bean(Service.class).pool().get().size() == 3);
       gate.completeExceptionally(new IllegalStateException("broken listener"));
       assertThat(app.nextChange()).containsExactly("pool.size");
     }

@@ -10,6 +10,7 @@ import dev.kvorum.client.Put;
 import dev.kvorum.client.Txn;
 import dev.kvorum.junit.EtcdCluster;
 import dev.kvorum.junit.EtcdTest;
+import dev.kvorum.testing.Await;
 import jakarta.annotation.PostConstruct;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -155,7 +156,7 @@ class OtherLibrariesTest {
           etcd.keys().run(Txn.of(Put.of("app/low", "" + i), Put.of("shared.yaml", "high: " + i)));
         }
       });
-      TestApplication.awaitUntil(() -> limits.values().contains(last));
+      Await.until("the last limit", () -> limits.values().contains(last));
       writer.join();
       assertThat(app.bean(Cloud.class).created).allMatch(pair -> pair.get(0).equals(pair.get(1)));
     }

@@ -1,7 +1,5 @@
 package dev.kvorum.spring;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.Permission;
@@ -15,7 +13,6 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,14 +68,6 @@ record TestApplication(ConfigurableApplicationContext context, BlockingQueue<Set
     }
     users.grant("app", new Permission(Permission.Access.READ, KeyRange.prefix(prefix)));
     users.enableAuth();
-  }
-
-  /// For states that have no event. The test's timeout is the deadline.
-  static void awaitUntil(BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      assertThat(Thread.interrupted()).as("timed out").isFalse();
-      Thread.yield();
-    }
   }
 
   <T> T bean(Class<T> type) {

@@ -1,10 +1,7 @@
 package dev.kvorum.discovery;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.kvorum.junit.EtcdMember;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
@@ -29,13 +26,5 @@ final class Applications {
             "etcd.endpoints", member.endpoint().toString(), "spring.main.banner-mode", "off",
             "spring.application.name", "orders", "server.address", "127.0.0.1", "etcd.discovery.shutdown-delay", "0"));
     return application.run(Stream.of(properties).map("--"::concat).toArray(String[]::new));
-  }
-
-  /// For states that have no event. The test's timeout is the deadline.
-  static void awaitUntil(BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      assertThat(Thread.interrupted()).as("timed out").isFalse();
-      Thread.yield();
-    }
   }
 }

@@ -1,6 +1,5 @@
 package dev.kvorum.discovery;
 
-import static dev.kvorum.discovery.Applications.awaitUntil;
 import static dev.kvorum.discovery.Applications.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +9,7 @@ import dev.kvorum.client.Etcd;
 import dev.kvorum.client.RequestException;
 import dev.kvorum.junit.EtcdMember;
 import dev.kvorum.junit.EtcdTest;
+import dev.kvorum.testing.Await;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
@@ -69,13 +69,13 @@ class DiscoveryTest {
       LoadBalancerClient balancer = app.getBean(LoadBalancerClient.class);
       assertThat(balancer.choose("prices").getHost()).isEqualTo("10.0.0.1");
       put(etcd, "prices/1", "10.0.0.2:80", "null");
-      awaitUntil(() -> balancer.choose("prices").getHost().equals("10.0.0.2"));
+      Await.until("the other instance", () -> balancer.choose("prices").getHost().equals("10.0.0.2"));
 
       assertThat(balancer.choose("legacy").getHost()).isEqualTo("10.0.0.9");
       Cache cache =
           app.getBean(LoadBalancerCacheManager.class)
               .getCache(CachingServiceInstanceListSupplier.SERVICE_INSTANCE_CACHE_NAME);
-      awaitUntil(() -> Objects.requireNonNull(cache).get("legacy") != null);
+      Await.until("the cache", () -> Objects.requireNonNull(cache).get("legacy") != null);
     }
   }
 
@@ -97,14 +97,14 @@ class DiscoveryTest {
     put(etcd, "stock/1", "10.0.0.2:80", "null");
     try (var app = start(member, "etcd.timeout=500ms")) {
       DiscoveryClient client = app.getBean(DiscoveryClient.class);
-      awaitUntil(() -> catchThrowable(() -> client.getInstances("prices")) == null);
-      awaitUntil(() -> catchThrowable(client::getServices) == null);
+      Await.until("the instances", () -> catchThrowable(() -> client.getInstances("prices")) == null);
+      Await.until("the services", () -> catchThrowable(client::getServices) == null);
       member.kill();
       assertThatThrownBy(() -> client.getInstances("stock")).isInstanceOf(RequestException.class);
       assertThat(client.getInstances("prices")).hasSize(1);
       assertThat(client.getServices()).containsExactly("prices", "stock");
       member.restart();
-      awaitUntil(() -> catchThrowable(() -> client.getInstances("stock")) == null);
+      Await.until("the instances", () -> catchThrowable(() -> client.getInstances("stock")) == null);
       assertThat(client.getInstances("stock")).hasSize(1);
     }
   }

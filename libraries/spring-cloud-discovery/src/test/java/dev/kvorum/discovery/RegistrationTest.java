@@ -1,7 +1,6 @@
 package dev.kvorum.discovery;
 
 import static dev.kvorum.discovery.Applications.WEB_SERVER;
-import static dev.kvorum.discovery.Applications.awaitUntil;
 import static dev.kvorum.discovery.Applications.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +10,7 @@ import dev.kvorum.client.RequestException;
 import dev.kvorum.junit.EtcdMember;
 import dev.kvorum.junit.EtcdTest;
 import dev.kvorum.recipes.ServiceRegistration;
+import dev.kvorum.testing.Await;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -83,9 +83,9 @@ class RegistrationTest {
       Registration own = app.getBean(Registration.class);
       assertThat(registry.<String>getStatus(own)).isEqualTo("UP");
       AvailabilityChangeEvent.publish(app, ReadinessState.REFUSING_TRAFFIC);
-      awaitUntil(() -> records().isEmpty());
+      Await.until("no record", () -> records().isEmpty());
       AvailabilityChangeEvent.publish(app, ReadinessState.ACCEPTING_TRAFFIC);
-      awaitUntil(() -> registry.getStatus(own).equals("UP"));
+      Await.until("the status", () -> registry.getStatus(own).equals("UP"));
       assertThat(records()).hasSize(1);
 
       registry.setStatus(own, "out_of_service");
@@ -98,7 +98,7 @@ class RegistrationTest {
       app.stop();
       assertThat(records()).isEmpty();
       app.start();
-      awaitUntil(() -> records().size() == 1);
+      Await.until("one record", () -> records().size() == 1);
     }
   }
 
@@ -123,7 +123,7 @@ class RegistrationTest {
     try (var app = start(member, WEB_SERVER, "etcd.timeout=300ms", "etcd.discovery.fail-fast=false")) {
       assertThatThrownBy(() -> app.getBean(DiscoveryClient.class).getServices()).isInstanceOf(RequestException.class);
       member.restart();
-      awaitUntil(() -> records().size() == 1);
+      Await.until("one record", () -> records().size() == 1);
     }
   }
 
@@ -135,7 +135,9 @@ class RegistrationTest {
         start(
             member, WEB_SERVER, "etcd.timeout=1h", "etcd.discovery.shutdown-delay=1h",
             "etcd.discovery.fail-fast=false")) {
-      awaitUntil(() -> Thread.getAllStackTraces().values().stream().anyMatch(RegistrationTest::isRegistering));
+      Await.until(
+          "a registration",
+          () -> Thread.getAllStackTraces().values().stream().anyMatch(RegistrationTest::isRegistering));
       assertThat(app.getBean(EtcdServiceRegistry.class).<String>getStatus(app.getBean(Registration.class)))
           .isEqualTo("DOWN");
     }

@@ -26,6 +26,7 @@ import dev.kvorum.server.config.ProxyConfig;
 import dev.kvorum.server.gateway.JsonClient;
 import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.net.EventLoops;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Ports;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -232,15 +233,11 @@ class GrpcProxyTest {
     }
     for (Channel channel : both) {
       var cluster = ClusterGrpc.newBlockingStub(channel);
-      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-      List<String> told = List.of();
-      while (told.size() < 2 && System.nanoTime() < deadline) {
-        told =
-            cluster.memberList(MemberListRequest.getDefaultInstance()).getMembersList().stream()
-                .map(member -> member.getClientURLs(0))
-                .toList();
-      }
-      assertThat(told).containsExactly("http://a:1", "http://b:1");
+      MemberListRequest list = MemberListRequest.getDefaultInstance();
+      Await.until("both proxies are listed", () -> cluster.memberList(list).getMembersCount() >= 2);
+      assertThat(cluster.memberList(list).getMembersList())
+          .extracting(member -> member.getClientURLs(0))
+          .containsExactly("http://a:1", "http://b:1");
     }
   }
 

@@ -18,6 +18,7 @@ import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.Disks;
 import dev.kvorum.node.DataDirectory;
 import dev.kvorum.node.DataDirectoryLock;
+import dev.kvorum.testing.Await;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -178,9 +179,8 @@ class DirectoryUseTest {
       assertThat(mount.resolve("stray")).exists();
     } finally {
       // a worker may still be tidying up the segment that it was preparing
-      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-      while (mounted && !run("umount", mount.toString())) {
-        assertThat(System.nanoTime() - deadline).as("no file is left open").isNegative();
+      if (mounted) {
+        Await.until("no file is left open", () -> run("umount", mount.toString()));
       }
     }
     assumeTrue(mounted, "mount or the right to use it is missing; a plain directory was taken instead");

@@ -16,6 +16,7 @@ import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.state.request.Request;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Tier;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -108,7 +109,7 @@ class EtcdServerTest {
     try {
       var put = channel.newCall(KVGrpc.getPutMethod(), CallOptions.DEFAULT);
       ClientCalls.futureUnaryCall(put, PutRequest.newBuilder().setKey(KEY).build());
-      TestServer.await("the put arrives", () -> server.member().memory().usedBytes() != before);
+      Await.until("the put arrives", () -> server.member().memory().usedBytes() != before);
     } finally {
       logger.addAppender(lines);
       server.stop();

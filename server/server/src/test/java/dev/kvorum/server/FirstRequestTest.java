@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.testing.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -98,9 +99,9 @@ class FirstRequestTest {
         connection.send(version(2 * i + 1));
       }
       connection.awaitAnswer(99);
-      TestServer.await("49 requests are booked", () -> memory.usedBytes() == 49 * 16 * 1024);
+      Await.until("49 requests are booked", () -> memory.usedBytes() == 49 * 16 * 1024);
     }
-    TestServer.await("given back when the client goes", () -> memory.usedBytes() == 0);
+    Await.until("given back when the client goes", () -> memory.usedBytes() == 0);
   }
 
   @Test
@@ -111,7 +112,7 @@ class FirstRequestTest {
     try (RawConnection connection = new RawConnection(server.clientAddresses().getFirst())) {
       connection.send(join(PREFACE, version(1), version(3)));
       connection.awaitAnswer(1);
-      TestServer.await("the second is refused", () -> memory.refusals() > refusals);
+      Await.until("the second is refused", () -> memory.refusals() > refusals);
       memory.give(memory.limitBytes());
       connection.send(version(5));
       connection.awaitAnswer(5);

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.server.gateway.JsonClient;
+import dev.kvorum.testing.Await;
 import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
@@ -144,7 +145,7 @@ class GatewayTest {
     try (RawConnection connection = new RawConnection(address())) {
       connection.send(RawConnection.ascii(request.substring(0, request.length() - 1)));
       assertThat(upTo(connection, "}")).startsWith("HTTP/1.1 429 ").endsWith(" vs. 2097152)\"}");
-      TestServer.await("nothing is held", () -> server.member().memory().usedBytes() == 0);
+      Await.until("nothing is held", () -> server.member().memory().usedBytes() == 0);
       connection.send(RawConnection.ascii("}" + post("/v3/kv/put", FOO_BAR)));
       assertThat(connection.read(12)).isEqualTo(persistence.equals("close") ? "" : "HTTP/1.1 200");
     }

@@ -13,6 +13,7 @@ import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.server.net.Entrance;
 import dev.kvorum.server.net.EventLoops;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Ports;
 import dev.kvorum.testing.Tier;
 import io.netty.buffer.Unpooled;
@@ -88,7 +89,7 @@ class ListenersTest {
           connection.read(9); // it has been accepted, then
           List<String> timers = new ArrayList<>();
           // the table shows the retransmission timer until the answer is acknowledged
-          TestServer.await(
+          Await.until(
               "a keep-alive timer on " + port,
               () -> {
                 timers.add(timerOfServer(connection, port));

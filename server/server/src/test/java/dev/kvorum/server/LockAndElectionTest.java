@@ -22,6 +22,7 @@ import dev.kvorum.api.v3lockpb.LockGrpc;
 import dev.kvorum.api.v3lockpb.LockRequest;
 import dev.kvorum.api.v3lockpb.LockResponse;
 import dev.kvorum.api.v3lockpb.UnlockRequest;
+import dev.kvorum.testing.Await;
 import io.grpc.ManagedChannel;
 import java.nio.file.Path;
 import java.util.Iterator;
@@ -79,7 +80,7 @@ class LockAndElectionTest {
 
   private void awaitWaiting(String key, long count) throws Exception {
     RangeRequest range = RangeRequest.newBuilder().setKey(text(key)).setCountOnly(true).build();
-    TestServer.await(key, () -> KVGrpc.newBlockingStub(channel).range(range).getCount() == count);
+    Await.until(key, () -> KVGrpc.newBlockingStub(channel).range(range).getCount() == count);
   }
 
   private static <A> A get(ListenableFuture<A> future) throws Exception {

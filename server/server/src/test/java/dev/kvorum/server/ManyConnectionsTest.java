@@ -15,6 +15,7 @@ import dev.kvorum.api.etcdserverpb.SnapshotRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.env.Bytes;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Tier;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
@@ -173,11 +173,13 @@ class ManyConnectionsTest {
   /// @param first so many come before it is looked at: code is compiled then, and pools are filled
   private void hold(List<Conversation> conversations, int first, int count) throws Exception {
     converse(conversations, first);
-    long before = usedBytes(Long.MAX_VALUE);
+    long before = usedBytes();
     converse(conversations, count);
-    assertThat(usedBytes(before + LEFT_BYTES_MAX) - before)
-        .as("bytes of heap that %d connections left", count)
-        .isLessThan(LEFT_BYTES_MAX);
+    // the server may not have closed the last connections yet
+    Await.until(
+        () -> count + " connections have left " + (usedBytes() - before) + " bytes of heap",
+        Await.LONG,
+        () -> usedBytes() - before < LEFT_BYTES_MAX);
   }
 
   private void converse(List<Conversation> conversations, int count) throws Exception {
@@ -203,15 +205,8 @@ class ManyConnectionsTest {
     }
   }
 
-  /// What is in use after a collection. The server may have the last connections to bury still, so it is given some
-  /// seconds to come below `hoped`.
-  private static long usedBytes(long hoped) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    long used;
-    do {
-      System.gc();
-      used = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
-    } while (used > hoped && System.nanoTime() < deadline);
-    return used;
+  private static long usedBytes() {
+    System.gc();
+    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 }

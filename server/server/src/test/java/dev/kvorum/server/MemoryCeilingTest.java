@@ -25,6 +25,7 @@ import dev.kvorum.api.mvccpb.Event;
 import dev.kvorum.api.mvccpb.KeyValue;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.testing.Await;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MemoryCeilingTest {
   private static final long BUDGET_BYTES = 24L << 20;
   private static final long PATIENT_NANOS = TimeUnit.SECONDS.toNanos(60);
+  private static final long SAMPLE_NANOS = 50_000;
   private static final int KEYS = 120;
   private static final int VALUE_BYTES = 100_000;
   /// What calls take beside what they answer, and an answer that is larger than what was left.
@@ -73,7 +75,7 @@ class MemoryCeilingTest {
     for (int i = 0; i < KEYS; i++) {
       write(kv, i);
     }
-    TestServer.await("the puts are written", () -> shared.budget().usedBytes() == 0);
+    Await.until("the puts are written", () -> shared.budget().usedBytes() == 0);
   }
 
   /// Puts are refused, too, while the disk has more to take than there is memory for.
@@ -217,7 +219,7 @@ class MemoryCeilingTest {
   }
 
   private void awaitNoneRunning() throws Exception {
-    TestServer.await("the large reads end", () -> server.member().kv().largeReadsRunning() == 0);
+    Await.until("the large reads end", () -> server.member().kv().largeReadsRunning() == 0);
   }
 
   @Test
@@ -259,7 +261,7 @@ class MemoryCeilingTest {
     for (int i = 0; i < 40; i++) {
       puts.add(new UnfinishedPut(channel(), i)); // those of one connection would wait for each other
     }
-    TestServer.await("the memory is full", () -> server.member().memory().refusals() > refusals);
+    Await.until("the memory is full", () -> server.member().memory().refusals() > refusals);
     puts.forEach(put -> put.call.halfClose()); // one that stayed unfinished would lose its connection as stalled
     int refused = 0;
     for (UnfinishedPut put : puts) {
@@ -283,11 +285,10 @@ class MemoryCeilingTest {
     watches.forEach(watch -> watch.call.request(1));
     MemoryBudget memory = server.member().memory();
     long most = 0;
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+    watches.forEach(watch -> watch.next.orTimeout(60, TimeUnit.SECONDS));
     while (!watches.stream().allMatch(watch -> watch.next.isDone())) {
       most = Math.max(most, memory.usedBytes());
-      assertThat(System.nanoTime()).as("time").isLessThan(deadline);
-      Thread.onSpinWait();
+      Await.pause(SAMPLE_NANOS);
     }
     for (Watch watch : watches) {
       assertThat(watch.next.get()).isEqualTo(KEYS + 2);
@@ -303,7 +304,7 @@ class MemoryCeilingTest {
     for (int i = 0; i < 8; i++) {
       idle.add(new Watch(channel(), 2));
     }
-    TestServer.await("the idle watchers hold the memory", () -> server.member().watches().isShortOfMemory());
+    Await.until("the idle watchers hold the memory", () -> server.member().watches().isShortOfMemory());
     Watch reader = new Watch(channel(), 2);
     reader.call.request(1);
     assertThat(reader.next.get(60, TimeUnit.SECONDS)).isEqualTo(KEYS + 2);

@@ -18,6 +18,7 @@ import dev.kvorum.api.v3electionpb.ProclaimRequest;
 import dev.kvorum.api.v3electionpb.ResignRequest;
 import dev.kvorum.api.v3lockpb.LockGrpc;
 import dev.kvorum.api.v3lockpb.LockRequest;
+import dev.kvorum.testing.Await;
 import io.grpc.Channel;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -131,7 +132,7 @@ class QuotaServerTest {
     inspected.addReader(Map.of());
 
     Files.writeString(file, "quotas:\n- prefix: /secret/\n");
-    TestServer.await("the reload", () -> !inspected.server.member().quotas().fileError().isEmpty());
+    Await.until("the reload", () -> !inspected.server.member().quotas().fileError().isEmpty());
     assertThat(metrics()).contains("kvorum_quota_file_invalid 1\n");
     assertThat(report(inspected.root).getFindingsList().getLast().getMessage()).contains(file + ": line 2: ");
     assertThat(report(inspected.signIn("reader")).getFindingsList())

@@ -27,6 +27,7 @@ import dev.kvorum.api.etcdserverpb.WatchGrpc;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.server.config.ServerConfig;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Ports;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
@@ -290,7 +291,7 @@ class SeveralMembersTest {
         .isEqualTo(second.member().memberId());
 
     promote(cluster(first), MemberPromoteRequest.newBuilder().setID(second.member().memberId()).build());
-    TestServer.await("it learns of its promotion from the log", () -> !second.member().isLearner());
+    Await.until("it learns of its promotion from the log", () -> !second.member().isLearner());
     mustHave(second, "before");
     put(second, "after");
     mustHave(first, "after");
@@ -314,7 +315,7 @@ class SeveralMembersTest {
     again.whenRemoved().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     assertThat(again.whenReady()).isNotDone();
     // it may have led, and what is passed on to it is lost
-    TestServer.await("another leads", () -> server("m0").member().isLeader() || server("m1").member().isLeader());
+    Await.until("another leads", () -> server("m0").member().isLeader() || server("m1").member().isLeader());
     put(server("m1"), "without it");
     mustHave(server("m0"), "without it");
   }
@@ -329,7 +330,7 @@ class SeveralMembersTest {
 
     cluster(server("m0")).memberRemove(MemberRemoveRequest.newBuilder().setID(removed).build());
 
-    TestServer.await("m0 has applied the removal", () -> server("m0").member().membership().isRemoved(removed));
+    Await.until("m0 has applied the removal", () -> server("m0").member().membership().isRemoved(removed));
     assertThat(metrics(server("m0")))
         .doesNotContain(label)
         .contains("Remote=\"" + Long.toHexString(server("m1").member().memberId()) + "\"");
@@ -353,7 +354,7 @@ class SeveralMembersTest {
     EtcdServer other = any(server -> server != leader);
     long term = other.member().raftTerm();
     leader.stop();
-    TestServer.await("nothing is passed on to who has gone", () -> other.member().raftTerm() > term);
+    Await.until("nothing is passed on to who has gone", () -> other.member().raftTerm() > term);
     put(other, "after");
     assertThat(other.member().raftTerm()).as("an election that was asked for, and no other").isEqualTo(term + 1);
   }

@@ -23,6 +23,7 @@ import dev.kvorum.member.host.Lifecycle;
 import dev.kvorum.member.host.MemberContext;
 import dev.kvorum.member.peer.NoLinks;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.testing.Await;
 import io.grpc.ManagedChannel;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -167,11 +168,12 @@ class SlownessTest {
         () -> StackWalker.getInstance().walk(all -> all.anyMatch(call -> call.getMethodName().equals("saveSnapshot")));
     Member member = start(syncNanos, marks, "--snapshot-count=2");
     try {
-      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-      while (lines("slow fdatasync").isEmpty()) {
-        assertThat(System.nanoTime() - deadline).as("a snapshot is marked").isNegative();
-        put(member);
-      }
+      Await.until(
+          "a snapshot is marked",
+          () -> {
+            put(member);
+            return !lines("slow fdatasync").isEmpty();
+          });
     } finally {
       syncNanos.set(0);
       member.stop(TimeUnit.SECONDS.toNanos(10));

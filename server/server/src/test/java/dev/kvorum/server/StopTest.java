@@ -24,6 +24,7 @@ import dev.kvorum.api.v3electionpb.LeaderRequest;
 import dev.kvorum.api.v3lockpb.LockGrpc;
 import dev.kvorum.api.v3lockpb.LockRequest;
 import dev.kvorum.env.Bytes;
+import dev.kvorum.testing.Await;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -73,7 +74,7 @@ class StopTest {
   }
 
   private void awaitRunning(int calls) throws Exception {
-    TestServer.await("calls are running", () -> server.node().calls().running().count() == calls);
+    Await.until("calls are running", () -> server.node().calls().running().count() == calls);
   }
 
   /// Returns when the server has closed an idle connection, as it does at the start of a stop.

@@ -11,6 +11,7 @@ import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.testing.Await;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -47,7 +48,7 @@ class StreamMemoryTest {
   @AfterEach
   void stop() throws Exception {
     channel.shutdownNow().awaitTermination(30, TimeUnit.SECONDS);
-    TestServer.await("the end of all streams", () -> memory.connectionBytes() == 0);
+    Await.until("the end of all streams", () -> memory.connectionBytes() == 0);
     TestServer.stopWhenIdle(server);
   }
 

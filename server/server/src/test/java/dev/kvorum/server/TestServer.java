@@ -11,6 +11,7 @@ import dev.kvorum.server.config.Arguments;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.StartRequest;
 import dev.kvorum.state.request.Request;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Tier;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -71,18 +71,9 @@ public final class TestServer {
     return server;
   }
 
-  /// Waits for what another thread brings about.
-  public static void await(String what, Callable<Boolean> condition) throws Exception {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    while (!condition.call()) {
-      assertThat(System.nanoTime() - deadline).as(what).isNegative();
-      Thread.yield();
-    }
-  }
-
   /// Stops a server whose clients have left, after it has released all their memory.
   static void stopWhenIdle(EtcdServer server) throws Exception {
-    await("all memory is released", () -> server.member().memory().usedBytes() == 0);
+    Await.until("all memory is released", () -> server.member().memory().usedBytes() == 0);
     server.stop();
   }
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.ctl.Etcdctl.Outcome;
 import dev.kvorum.embed.Kvorum;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Ports;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -51,10 +51,7 @@ class DoctorCommandTest {
             member-1 - member-3: [\\d.]+ ms
             member-2 - member-3: (down|cut)
           """;
-      long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-      for (String out; !(out = three.run("doctor").out()).matches(expected); ) {
-        assertThat(deadline - System.nanoTime()).as(out).isPositive();
-      }
+      Await.until(() -> three.run("doctor").out(), Await.LONG, () -> three.run("doctor").out().matches(expected));
 
       String first = Long.toHexString(cluster.member("member-1").id());
       String second = Long.toHexString(cluster.member("member-2").id());

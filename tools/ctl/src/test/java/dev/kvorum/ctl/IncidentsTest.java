@@ -9,6 +9,7 @@ import dev.kvorum.client.Settings;
 import dev.kvorum.ctl.Etcdctl.Outcome;
 import dev.kvorum.embed.EmbeddedMember;
 import dev.kvorum.embed.Kvorum;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.Ports;
 import dev.kvorum.testing.Repository;
@@ -51,10 +52,9 @@ class IncidentsTest {
   }
 
   private static void awaitCodes(Etcdctl tool, List<URI> endpoints, String... expected) {
-    long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-    for (List<String> found; !(found = codes(tool, endpoints)).equals(List.of(expected)); ) {
-      assertThat(deadline - System.nanoTime()).as("doctor finds %s", found).isPositive();
-    }
+    Await.until(
+        () -> "doctor finds " + codes(tool, endpoints), Await.LONG,
+        () -> codes(tool, endpoints).equals(List.of(expected)));
   }
 
   private static List<EmbeddedMember> followers(Kvorum cluster) {

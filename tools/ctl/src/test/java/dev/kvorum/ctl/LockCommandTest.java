@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.ctl.Etcdctl.Outcome;
 import dev.kvorum.embed.Kvorum;
+import dev.kvorum.testing.Await;
 import java.io.ByteArrayOutputStream;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -70,15 +71,8 @@ class LockCommandTest {
   }
 
   /// Asks until there are so many keys under a prefix.
-  private static void awaitKeys(String prefix, int count) {
-    long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    String shown = "";
-    while (System.nanoTime() < deadlineNanos) {
-      shown = tool.run("get " + prefix + " --prefix --count-only -w fields").out();
-      if (shown.contains("\"Count\" : " + count + "\n")) {
-        return;
-      }
-    }
-    throw new AssertionError("not " + count + " keys under " + prefix + ", but " + shown);
+  private static void awaitKeys(String prefix, int keys) {
+    String count = "get " + prefix + " --prefix --count-only -w fields";
+    Await.until(keys + " keys under " + prefix, () -> tool.run(count).out().contains("\"Count\" : " + keys + "\n"));
   }
 }

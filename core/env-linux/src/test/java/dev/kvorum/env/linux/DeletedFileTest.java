@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
+import dev.kvorum.testing.Await;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -32,12 +32,8 @@ class DeletedFileTest {
     file.close();
     assertThat(mapping.getByte(100 << 20)).isEqualTo((byte) 7);
     mapping.close();
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
     try (DiskFile again = disk.open(link, Disk.OpenMode.WRITE)) {
-      while (!again.tryFlock(true)) {
-        assertThat(deadline - System.nanoTime()).as("time left for the close").isPositive();
-        Thread.yield();
-      }
+      Await.until("the close", () -> again.tryFlock(true));
     }
   }
 }

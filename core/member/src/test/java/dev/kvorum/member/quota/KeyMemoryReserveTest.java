@@ -16,6 +16,7 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.state.request.Request;
 import dev.kvorum.state.request.Request.Op;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
@@ -62,7 +63,7 @@ class KeyMemoryReserveTest {
     assertThat(passes(live, Request.DeleteRange.of(bytes("/"), bytes("0")))).isTrue();
     assertThat(untilRefused(live, i -> guarded(compactionKey(i)))).isEqualTo(1_000);
     live.compact(live.member.currentRevision(), true);
-    LiveMember.awaitThat("room in memory", () -> passes(live, put("/new", 2_000)));
+    Await.until("room in memory", () -> passes(live, put("/new", 2_000)));
   }
 
   @Test

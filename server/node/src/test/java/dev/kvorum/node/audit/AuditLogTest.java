@@ -1,6 +1,5 @@
 package dev.kvorum.node.audit;
 
-import static dev.kvorum.member.LiveMember.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.EtcdError;
@@ -14,6 +13,7 @@ import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Login;
 import dev.kvorum.node.log.Rotation;
 import dev.kvorum.state.request.Request;
+import dev.kvorum.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,7 +126,7 @@ class AuditLogTest {
     Path roomy = Files.createFile(directory.resolve("roomy"));
     Files.move(
         Files.createSymbolicLink(directory.resolve("other"), roomy), path, StandardCopyOption.ATOMIC_MOVE);
-    awaitThat("the count of lost lines", () -> Files.readString(roomy).endsWith("\"lost\":" + lost + "}\n"));
+    Await.until("the count of lost lines", () -> Files.readString(roomy).endsWith("\"lost\":" + lost + "}\n"));
     assertThat(Files.readAllLines(roomy)).hasSize(5_000 - (int) lost + 1);
     log.end();
   }

@@ -21,6 +21,7 @@ import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.node.Node;
 import dev.kvorum.node.NodeEnvironment;
 import dev.kvorum.node.NodeSettings;
+import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
@@ -52,12 +53,13 @@ class WatchCallTest {
   }
 
   private static void await(ScriptedCall of, String event) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    while (of.events.stream().noneMatch(seen -> seen.startsWith(event))) {
-      assertThat(System.nanoTime()).as("%s after %s", event, of.events).isLessThan(deadline);
-      of.runTasks();
-      Thread.yield();
-    }
+    Await.until(
+        () -> event + " after " + of.events,
+        Await.LONG,
+        () -> {
+          of.runTasks();
+          return of.events.stream().anyMatch(seen -> seen.startsWith(event));
+        });
   }
 
   private void write(String method, Message request) {
@@ -147,10 +149,12 @@ class WatchCallTest {
   void aLargeRevisionIsOneMessageInChunks() {
     create(deleteSixMegabytes());
     await(call, "start");
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    while (sizes("chunk") < sizes("start") && System.nanoTime() < deadline) {
-      call.runTasks();
-    }
+    Await.until(
+        "all chunks",
+        () -> {
+          call.runTasks();
+          return sizes("chunk") >= sizes("start");
+        });
     assertThat(sizes("chunk")).isEqualTo(sizes("start")).isGreaterThan(6_000_000);
     assertThat(call.events).filteredOn(seen -> seen.startsWith("start")).hasSize(1);
   }
@@ -159,11 +163,13 @@ class WatchCallTest {
   void aClientThatDoesNotReadALargeRevisionLosesItsConnection() {
     call.ready = false;
     create(deleteSixMegabytes());
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    while (call.events.isEmpty() && System.nanoTime() < deadline) {
-      call.runTasks();
-      call.fireTimers();
-    }
+    Await.until(
+        "the end of the call",
+        () -> {
+          call.runTasks();
+          call.fireTimers();
+          return !call.events.isEmpty();
+        });
     assertThat(call.events).containsExactly("close connection");
   }
 }

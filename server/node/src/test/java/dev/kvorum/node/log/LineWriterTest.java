@@ -1,9 +1,9 @@
 package dev.kvorum.node.log;
 
-import static dev.kvorum.member.LiveMember.awaitThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.testing.Await;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -37,7 +37,7 @@ class LineWriterTest {
   }
 
   private static void await(String text, Callable<String> written) {
-    awaitThat(text, () -> written.call().equals(text));
+    Await.until(text, () -> written.call().equals(text));
   }
 
   /// Holds its writer up until it is let go; then takes three bytes, none, fails, and takes everything.

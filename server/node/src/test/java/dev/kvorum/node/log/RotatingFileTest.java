@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.kvorum.env.NativeText;
+import dev.kvorum.testing.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -134,9 +135,7 @@ class RotatingFileTest {
             file.write(ByteBuffer.wrap(MEGABYTE));
             file.write(ByteBuffer.wrap("more\n".getBytes(StandardCharsets.UTF_8)));
             Files.writeString(slow, "old\n");
-            while (names().stream().filter(name -> !name.endsWith(".gz")).count() > 1) {
-              Thread.yield();
-            }
+            Await.until("compression", () -> names().stream().filter(name -> !name.endsWith(".gz")).count() <= 1);
           });
     }
     assertThat(directory.resolve("etcd.log")).hasContent("more\n");

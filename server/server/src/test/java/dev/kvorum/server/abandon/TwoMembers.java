@@ -24,16 +24,17 @@ import dev.kvorum.server.tls.Handshakes;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.request.Request;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
@@ -41,6 +42,7 @@ import java.util.function.Supplier;
 /// request that leaves its queue does so because its client has gone.
 public final class TwoMembers {
   private static final long BUDGET_BYTES = 24 << 20;
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   final StallingLoops leaderLoops = new StallingLoops();
   final StallingLoops followerLoops = new StallingLoops();
@@ -117,7 +119,7 @@ public final class TwoMembers {
   }
 
   void awaitLoad(Load expected) throws Exception {
-    await(() -> load() + " is " + expected, () -> load().equals(expected));
+    Await.until(() -> load() + " is " + expected, PATIENCE, () -> load().equals(expected));
   }
 
   long keys(String prefix) {
@@ -170,15 +172,7 @@ public final class TwoMembers {
     handshakes.end();
   }
 
-  static void await(String what, Callable<Boolean> condition) throws Exception {
-    await(() -> what, condition);
-  }
-
-  private static void await(Supplier<String> what, Callable<Boolean> condition) throws Exception {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (!condition.call()) {
-      assertThat(System.nanoTime() - deadline).withFailMessage(() -> "in vain: " + what.get()).isNegative();
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
-    }
+  static void await(String what, Callable<Boolean> condition) {
+    Await.until(what, PATIENCE, condition);
   }
 }

@@ -3,12 +3,12 @@ package dev.kvorum.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.member.request.MemoryBudget;
-import dev.kvorum.server.TestServer;
 import dev.kvorum.server.http.HttpExchange.BodyReader;
 import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.net.Entrance;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.net.Listener;
+import dev.kvorum.testing.Await;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -167,7 +167,7 @@ class HttpInPiecesTest {
     try (SocketChannel client = connect(handler, PATIENT).getChannel()) {
       send(client.socket(), "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: " + LARGE + "\r\n\r\n");
       long sent = client.write(ByteBuffer.allocate(1));
-      TestServer.await("the first piece is read", () -> counted.get() > 0);
+      Await.until("the first piece is read", () -> counted.get() > 0);
       sent += sendWhileTaken(client);
       assertThat(sent).as("bytes sent to nobody").isLessThan(UNDER_WAY_MAX);
       assertThat(counted.get()).as("bytes read").isBetween(1L, (long) PIECE);

@@ -3,6 +3,7 @@ package dev.kvorum.server.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.net.NameCache;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.LongTier;
 import java.io.File;
 import java.net.InetAddress;
@@ -30,9 +31,7 @@ class LibraryNameCacheTest {
     public static void main(String[] words) {
       for (String address : new String[] {NOWHERE, "127.0.0.1", "127.0.0.2"}) {
         current = address;
-        while (!seen().equals(address)) {
-          Thread.yield();
-        }
+        Await.until(address, () -> seen().equals(address));
       }
     }
 

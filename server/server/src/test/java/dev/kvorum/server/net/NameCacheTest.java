@@ -3,6 +3,7 @@ package dev.kvorum.server.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.net.NameCache;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Tier;
 import java.io.BufferedReader;
 import java.io.File;
@@ -43,7 +44,7 @@ class NameCacheTest {
           before = address;
           changed = System.nanoTime();
         }
-        Thread.yield();
+        Await.pause(1_000_000);
       }
     }
 
@@ -85,7 +86,7 @@ class NameCacheTest {
   }
 
   private static String classPath() {
-    return Stream.of(NameCache.class, Lookups.class)
+    return Stream.of(NameCache.class, Lookups.class, Await.class)
         .map(type -> URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()).getPath())
         .collect(Collectors.joining(File.pathSeparator));
   }

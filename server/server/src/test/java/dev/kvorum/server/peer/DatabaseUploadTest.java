@@ -12,7 +12,6 @@ import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Message;
 import dev.kvorum.raft.Snapshot;
-import dev.kvorum.server.TestServer;
 import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpExchange;
 import dev.kvorum.server.net.EventLoops;
@@ -21,6 +20,7 @@ import dev.kvorum.state.StateOptions;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.DowngradeInfo;
 import dev.kvorum.state.membership.MembershipView;
+import dev.kvorum.testing.Await;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -111,7 +111,7 @@ class DatabaseUploadTest {
           }
         });
     links.send(new Message.Heartbeat(PEER, SELF, 1, 0, Bytes.EMPTY));
-    TestServer.await("the heartbeat is answered", () -> links.activeSinceNanos(PEER) != PeerLinks.INACTIVE);
+    Await.until("the heartbeat is answered", () -> links.activeSinceNanos(PEER) != PeerLinks.INACTIVE);
 
     sendDatabase();
 
@@ -134,7 +134,7 @@ class DatabaseUploadTest {
 
     transfer.cancel();
 
-    TestServer.await("the database is closed", () -> state.backend().openReads() == readsBefore);
+    Await.until("the database is closed", () -> state.backend().openReads() == readsBefore);
     assertThat(member.snapshotsSent).isEmpty();
   }
 }

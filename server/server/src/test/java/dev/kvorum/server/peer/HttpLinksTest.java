@@ -12,7 +12,6 @@ import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.Message;
 import dev.kvorum.raft.Snapshot;
-import dev.kvorum.server.TestServer;
 import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpExchange;
 import dev.kvorum.server.http.HttpStream;
@@ -24,6 +23,7 @@ import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.DowngradeInfo;
 import dev.kvorum.state.membership.MembershipView;
 import dev.kvorum.state.request.Request;
+import dev.kvorum.testing.Await;
 import dev.kvorum.wal.MessageCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -216,11 +216,11 @@ class HttpLinksTest {
         });
     meet(other.url().text());
     Runnable heartbeat = next(heartbeats);
-    TestServer.await("the peer is active", () -> links.activeSinceNanos(PEER) != PeerLinks.INACTIVE);
+    Await.until("the peer is active", () -> links.activeSinceNanos(PEER) != PeerLinks.INACTIVE);
     links.send(heartbeat());
     assertThat(next(member.unreachable)).isEqualTo(PEER);
     heartbeat.run();
-    TestServer.await("the peer is active", () -> links.activeSinceNanos(PEER) != PeerLinks.INACTIVE);
+    Await.until("the peer is active", () -> links.activeSinceNanos(PEER) != PeerLinks.INACTIVE);
     assertThat(heartbeats).as("streams asked for anew").isEmpty();
   }
 
@@ -280,7 +280,7 @@ class HttpLinksTest {
     long never = TimeUnit.HOURS.toNanos(1);
     start(new LinkSettings(List.of("http://127.0.0.1:1"), never, never, never, Dialling.PLAIN));
     meet(other.url().text());
-    TestServer.await("each stream is closed", () -> closed.size() == StreamKind.values().length);
+    Await.until("each stream is closed", () -> closed.size() == StreamKind.values().length);
   }
 
   @Test

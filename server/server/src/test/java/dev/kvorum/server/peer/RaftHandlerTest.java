@@ -14,7 +14,6 @@ import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.Message;
 import dev.kvorum.raft.Snapshot;
-import dev.kvorum.server.TestServer;
 import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpStream;
 import dev.kvorum.server.net.EventLoops;
@@ -24,6 +23,7 @@ import dev.kvorum.state.backend.BackendSnapshot;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.DowngradeInfo;
 import dev.kvorum.state.membership.MembershipView;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Ports;
 import dev.kvorum.wal.MessageCodec;
 import dev.kvorum.wal.SnapStore;
@@ -98,7 +98,7 @@ class RaftHandlerTest {
     links.stop();
     client.close();
     port.close();
-    TestServer.await("all memory is given back", () -> ofPeers.usedBytes() == 0);
+    Await.until("all memory is given back", () -> ofPeers.usedBytes() == 0);
     loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 
@@ -441,9 +441,9 @@ class RaftHandlerTest {
     try (Socket socket = new Socket(port.address().getAddress(), port.address().getPort())) {
       say(socket, "POST /raft/snapshot HTTP/1.1", "Content-Length: 100000000");
       socket.getOutputStream().write(begun);
-      TestServer.await("what has come is booked", () -> ofPeers.usedBytes() > 900_000);
+      Await.until("what has come is booked", () -> ofPeers.usedBytes() > 900_000);
     }
-    TestServer.await("and given back", () -> ofPeers.usedBytes() == 0);
+    Await.until("and given back", () -> ofPeers.usedBytes() == 0);
 
     ofPeers.force(ofPeers.limitBytes());
     expect(ask(post("/raft/snapshot", begun)), 503, "no memory for this raft message");
@@ -492,7 +492,7 @@ class RaftHandlerTest {
   }
 
   private void awaitFiles(int count) throws Exception {
-    TestServer.await(count + " files", () -> files().size() == count);
+    Await.until(count + " files", () -> files().size() == count);
   }
 
   // ---- Probing, and nonsense

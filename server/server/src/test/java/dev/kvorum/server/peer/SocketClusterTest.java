@@ -1,11 +1,11 @@
 package dev.kvorum.server.peer;
 
-import static dev.kvorum.member.LiveMember.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.server.net.EventLoops;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Tier;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -78,7 +78,7 @@ class SocketClusterTest {
   }
 
   private TestMember leader() {
-    awaitThat("a leader", () -> members.stream().anyMatch(each -> each.member.isLeader()));
+    Await.until("a leader", () -> members.stream().anyMatch(each -> each.member.isLeader()));
     return members.stream().filter(each -> each.member.isLeader()).findFirst().orElseThrow();
   }
 
@@ -92,7 +92,7 @@ class SocketClusterTest {
     long index = leader.member.appliedIndex();
     long revision = leader.member.currentRevision();
     for (TestMember each : members) {
-      awaitThat("applied " + index, () -> each.member.appliedIndex() >= index);
+      Await.until("applied " + index, () -> each.member.appliedIndex() >= index);
       assertThat(each.hash(revision)).isEqualTo(leader.hash(revision));
     }
   }

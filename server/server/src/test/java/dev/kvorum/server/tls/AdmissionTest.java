@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import dev.kvorum.api.tls.Identity;
 import dev.kvorum.api.tls.Pem;
 import dev.kvorum.api.tls.ShownIdentity;
-import dev.kvorum.server.TestServer;
 import dev.kvorum.server.config.ServerConfig.Security;
 import dev.kvorum.server.config.ServerConfig.Tls;
 import dev.kvorum.server.net.Connections;
@@ -14,6 +13,7 @@ import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.net.Listener;
 import dev.kvorum.server.tls.TestAuthority.Issued;
 import dev.kvorum.server.tls.TlsEntrance.Options;
+import dev.kvorum.testing.Await;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
@@ -149,7 +149,7 @@ class AdmissionTest {
       Thread.ofPlatform().start(upload);
       Channel accepted = firstAccepted.join();
       Admission admission = accepted.pipeline().get(Admission.class);
-      TestServer.await("the server stops reading", () -> !accepted.config().isAutoRead() || upload.isDone());
+      Await.until("the server stops reading", () -> !accepted.config().isAutoRead() || upload.isDone());
 
       assertThat(accepted.eventLoop().submit(admission::unreadBytes).get()).isLessThan(256 << 10);
 
