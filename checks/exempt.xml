@@ -39,7 +39,6 @@
   <suppress files="member/.*/Reply[.]java" checks="LineLength"/>
   <suppress files="member/.*/SlowDiskTest[.]java" checks="LineLength"/>
   <suppress files="member/.*/SnapshotSending[.]java" checks="LineLength"/>
-  <suppress files="member/.*/TestDisk[.]java" checks="LineLength"/>
   <suppress files="member/.*/WatchGuaranteesTest[.]java" checks="CustomImportOrder"/>
   <suppress files="member/.*/WatchGuaranteesTest[.]java" checks="LineLength"/>
   <suppress files="member/.*/WatchMemoryTest[.]java" checks="LineLength"/>

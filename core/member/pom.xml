@@ -13,7 +13,7 @@
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
-    <exempt>IntervalTreeTest|LiveLinks|MemberModelTest|RaftLoop|TestDisk|WatchGuaranteesTest|WatchMemoryTest</exempt>
+    <exempt>IntervalTreeTest|MemberModelTest|RaftLoop|WatchGuaranteesTest|WatchMemoryTest</exempt>
   </properties>
   <dependencies>
     <dependency>

@@ -220,7 +220,7 @@ class HashComparisonTest {
           query -> {
             CompletableFuture<byte[]> answer = new CompletableFuture<>();
             Reply<byte[]> reply = Reply.of(answer::complete, answer::completeExceptionally);
-            cluster.network.service(member.memberId()).call("compare", query.build().toByteArray(), reply);
+            member.peers().call("compare", query.build().toByteArray(), reply);
             return answer;
           };
       SliceQuery own = SliceQuery.newBuilder().setClusterId(member.clusterId()).setMemberId(member.memberId()).build();

@@ -115,9 +115,9 @@ class BootstrapTest {
     wrote(directory, 6);
     Path sent = markAsReceived(config());
     Files.write(config().dbFile(), old);
-    TestDisk failing = new TestDisk();
+    TestFaults failing = new TestFaults();
     failing.failSyncs(path -> path.toString().endsWith(".wal"));
-    assertThatThrownBy(() -> LiveMember.start(config(), failing)).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> LiveMember.start(config(), failing.disk)).isInstanceOf(IOException.class);
     assertThat(sent).exists();
     try (LiveMember member = LiveMember.start(directory)) {
       assertThat(member.all().getCount()).isEqualTo(6);
@@ -129,9 +129,9 @@ class BootstrapTest {
   void aStartThatFailsKeepsTheDatabaseThatTheLeaderSentThoughThereWasNoOther() throws Exception {
     wrote(directory, 6);
     Path sent = markAsReceived(config());
-    TestDisk failing = new TestDisk();
+    TestFaults failing = new TestFaults();
     failing.failSyncs(path -> path.toString().endsWith(".wal") && !Files.exists(sent));
-    assertThatThrownBy(() -> LiveMember.start(config(), failing)).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> LiveMember.start(config(), failing.disk)).isInstanceOf(IOException.class);
     try (LiveMember member = LiveMember.start(directory)) {
       assertThat(member.all().getCount()).isEqualTo(6);
     }
@@ -163,7 +163,7 @@ class BootstrapTest {
   void aDbAheadOfItsLogIsRefused() throws Exception {
     wrote(directory, 3);
     Path later = directory.resolveSibling(directory.getFileName() + "-later");
-    new TestDisk().image(directory, later);
+    new TestFaults().image(directory, later);
     wrote(later, 20);
     Files.copy(
         LiveMember.config(later).dbFile(), config().dbFile(), StandardCopyOption.REPLACE_EXISTING);

@@ -269,10 +269,7 @@ class ClusterTest {
     try (LiveCluster cluster = LiveCluster.found(root, 1, UnaryOperator.identity())) {
       Member only = cluster.leader().member;
       Bytes lower = Bytes.wrap(RequestCodec.encode(RequestHeader.of(1), new Request.ClusterVersionSet("3.6.0")));
-      cluster
-          .network
-          .service(only.memberId())
-          .receive(new Message.Propose(only.memberId(), 1, List.of(Entry.normal(0, 0, lower))));
+      only.peers().receive(new Message.Propose(only.memberId(), 1, List.of(Entry.normal(0, 0, lower))));
       Path snapshots = only.config().snapDir();
       Await.until("a snapshot", () -> {
         String[] files = snapshots.toFile().list();
@@ -289,7 +286,7 @@ class ClusterTest {
       only.put("k", "v");
       CompletableFuture<Thread> by = new CompletableFuture<>();
       Reply<PeerApi.KeyHash> reply = Reply.of(_ -> by.complete(Thread.currentThread()), by::completeExceptionally);
-      cluster.network.service(only.member.memberId()).hashKv(Caller.LOCAL, 0, reply);
+      only.member.peers().hashKv(Caller.LOCAL, 0, reply);
       assertThat(by.get(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS)).isNotEqualTo(Thread.currentThread());
     }
   }

@@ -6,7 +6,6 @@ import dev.kvorum.api.etcdserverpb.DeleteRangeResponse;
 import dev.kvorum.api.etcdserverpb.PutResponse;
 import dev.kvorum.api.etcdserverpb.TxnResponse;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.Disks;
 import dev.kvorum.member.config.BatchSizes;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.Caller;
@@ -66,7 +65,7 @@ class FairProposalsTest {
 
   @Test
   void aQuietPutOvertakesTheFloodOfAnotherConnectionAndNothingIsRefused() throws Exception {
-    try (LiveMember live = LiveMember.start(config(), Disks.ofThisMachine())) {
+    try (LiveMember live = LiveMember.start(config())) {
       assertThat(putsAheadOfTheQuietOne(live)).isLessThan(FLOOD / 4);
       assertThat(totals(live).delayed()).isGreaterThan(FLOOD / 2);
     }
@@ -75,14 +74,14 @@ class FairProposalsTest {
   @Test
   void withoutFairAdmissionItWaitsBehindTheFlood() throws Exception {
     MemberConfig config = config().withRequests(requests -> requests.withFair(false));
-    try (LiveMember live = LiveMember.start(config, Disks.ofThisMachine())) {
+    try (LiveMember live = LiveMember.start(config)) {
       assertThat(putsAheadOfTheQuietOne(live)).isEqualTo(FLOOD);
     }
   }
 
   @Test
   void aWaitingWriteWhoseClientHasGoneIsNotProposed() throws Exception {
-    try (LiveMember live = LiveMember.start(config(), Disks.ofThisMachine())) {
+    try (LiveMember live = LiveMember.start(config())) {
       List<CompletableFuture<byte[]>> noisy = new ArrayList<>();
       try (var _ = new HeldApplyLoop(live.member)) {
         for (int i = 0; i < FLOOD; i++) {

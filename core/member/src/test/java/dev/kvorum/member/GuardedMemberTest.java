@@ -28,7 +28,7 @@ class GuardedMemberTest {
 
   @BeforeEach
   void start() throws Exception {
-    live = LiveMember.start(directory, clock);
+    live = LiveMember.start(LiveMember.config(directory), clock);
     live.grant(7, 1);
     live.put("leased", "v", 7);
     for (AuthRequest request : List.of(

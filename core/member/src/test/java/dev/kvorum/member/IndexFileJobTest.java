@@ -46,7 +46,7 @@ class IndexFileJobTest {
 
   @Test
   void aRestartUsesTheStampedFileAndKeysKeepTheirLeases() throws Exception {
-    try (LiveMember live = LiveMember.start(config(), Disks.ofThisMachine())) {
+    try (LiveMember live = LiveMember.start(config())) {
       live.grant(9, 600); // after the restart the leases have each other's slots
       live.grant(7, 600);
       live.put("a", "value", 9);
@@ -58,7 +58,7 @@ class IndexFileJobTest {
     IndexOrigin origin = origin();
     assertThat(origin.kind()).isEqualTo(IndexOrigin.Kind.STAMPED_FILE);
     assertThat(requireNonNull(origin.header()).keyCount()).as("keys of the only file within the pause").isEqualTo(2);
-    try (LiveMember live = LiveMember.start(config(), Disks.ofThisMachine())) {
+    try (LiveMember live = LiveMember.start(config())) {
       LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(9).build();
       LiveMember.ask(reply -> live.member.leases().revoke(revoke, Caller.LOCAL, reply));
       assertThat(live.all().getKvsList())
@@ -69,7 +69,7 @@ class IndexFileJobTest {
 
   @Test
   void aFileFromBeforeACompactionIsNotStamped() throws Exception {
-    try (LiveMember live = LiveMember.start(config(), Disks.ofThisMachine())) {
+    try (LiveMember live = LiveMember.start(config())) {
       live.put("a", "value");
       live.put("a", "again");
       awaitFile();
@@ -82,7 +82,7 @@ class IndexFileJobTest {
   void aDamagedFileIsWrittenAgain() throws Exception {
     Files.createDirectories(config().memberDir());
     Path file = Files.writeString(config().indexFile(), "damaged");
-    try (LiveMember _ = LiveMember.start(config(), Disks.ofThisMachine())) {
+    try (LiveMember _ = LiveMember.start(config())) {
       Await.until("a new index file", () -> file.toFile().length() != "damaged".length());
     }
     assertThat(origin().kind()).isEqualTo(IndexOrigin.Kind.STAMPED_FILE);
@@ -91,9 +91,9 @@ class IndexFileJobTest {
   @Test
   void anUnfinishedFileIsRemovedWhenTheDiskIsNearlyFull() throws Exception {
     Path unfinished = config().memberDir().resolve("key-index.tmp");
-    TestDisk disk = new TestDisk();
+    TestFaults faults = new TestFaults();
     CountDownLatch nearlyFull = new CountDownLatch(1);
-    disk.reportFreeBytes(
+    faults.reportFreeBytes(
         () -> {
           if (!Files.exists(unfinished)) {
             return Long.MAX_VALUE;
@@ -101,7 +101,7 @@ class IndexFileJobTest {
           nearlyFull.countDown();
           return 100 << 20;
         });
-    try (LiveMember live = LiveMember.start(config(), disk)) {
+    try (LiveMember live = LiveMember.start(config(), faults.disk)) {
       live.put("a", "value");
       live.put("b", "value");
       assertThat(nearlyFull.await(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
@@ -113,9 +113,9 @@ class IndexFileJobTest {
 
   @Test
   void aFailureToWriteTheFileDoesNotStopTheMember() throws Exception {
-    TestDisk disk = new TestDisk();
+    TestFaults faults = new TestFaults();
     CountDownLatch failed = new CountDownLatch(1);
-    disk.failSyncs(
+    faults.failSyncs(
         path -> {
           boolean isIndex = path.endsWith("key-index.tmp");
           if (isIndex) {
@@ -123,7 +123,7 @@ class IndexFileJobTest {
           }
           return isIndex;
         });
-    try (LiveMember live = LiveMember.start(config(), disk)) {
+    try (LiveMember live = LiveMember.start(config(), faults.disk)) {
       live.put("a", "value");
       live.put("b", "value");
       assertThat(failed.await(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();

@@ -41,7 +41,7 @@ class LeaseServiceTest {
       live.put("c", "v", 1);
       live.put("c", "v");
     }
-    try (LiveMember live = LiveMember.start(directory, new HeldClock())) {
+    try (LiveMember live = LiveMember.start(LiveMember.config(directory), new HeldClock())) {
       LeaseTimeToLiveResponse one = live.timeToLive(1);
       assertThat(one.getKeysList()).extracting(key -> key.toStringUtf8()).containsExactly("a");
       assertThat(one.getGrantedTTL()).isEqualTo(500);
@@ -58,7 +58,7 @@ class LeaseServiceTest {
   @Test
   void aLeaseThatRanOutIsGoneWithItsKeysAndItsKeepAliveSaysSo() throws Exception {
     HeldClock clock = new HeldClock();
-    try (LiveMember live = LiveMember.start(directory, clock)) {
+    try (LiveMember live = LiveMember.start(LiveMember.config(directory), clock)) {
       live.grant(1, 1);
       live.put("a", "v", 1);
       clock.release();

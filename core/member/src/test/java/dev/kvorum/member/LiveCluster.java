@@ -2,7 +2,8 @@ package dev.kvorum.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.env.Disks;
+import dev.kvorum.env.RealWorld;
+import dev.kvorum.env.World;
 import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.bootstrap.Origin;
 import dev.kvorum.member.config.MemberConfig;
@@ -17,9 +18,10 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Several members of one cluster in this process.
+/// Several members of one cluster in this process. `embed` has such a cluster too, but of whole nodes, which the core
+/// modules do not know.
 public final class LiveCluster implements AutoCloseable {
-  public final LiveLinks network = new LiveLinks();
+  public final TestNetwork network = new TestNetwork();
   public final List<LiveMember> members = new ArrayList<>();
   private final Path root;
   private final UnaryOperator<MemberConfig> changes;
@@ -27,54 +29,48 @@ public final class LiveCluster implements AutoCloseable {
   private final Extension.Factory extensions;
 
   private LiveCluster(
-      Path root, UnaryOperator<MemberConfig> changes, MemoryBudget memory, Extension.Factory extensions) {
-    this.extensions = extensions;
-    this.memory = memory;
+      Path root, int count, UnaryOperator<MemberConfig> changes, MemoryBudget memory, Extension.Factory extensions)
+      throws Exception {
     this.root = root;
     this.changes = changes;
+    this.memory = memory;
+    this.extensions = extensions;
+    startFounders(count);
   }
 
   /// Founds a cluster of `count`, and waits until all serve.
   ///
   /// @param changes to the usual configuration
   public static LiveCluster found(Path root, int count, UnaryOperator<MemberConfig> changes) throws Exception {
-    return found(root, count, changes, new MemoryBudget(LiveMember.MEMORY_BYTES));
+    return found(root, count, changes, Extension.Factory.NONE);
   }
 
   /// @param memory shared by all members
   public static LiveCluster found(Path root, int count, UnaryOperator<MemberConfig> changes, MemoryBudget memory)
       throws Exception {
-    return new LiveCluster(root, changes, memory, Extension.Factory.NONE).startFounders(count);
+    return new LiveCluster(root, count, changes, memory, Extension.Factory.NONE);
   }
 
   public static LiveCluster found(
       Path root, int count, UnaryOperator<MemberConfig> changes, Extension.Factory extensions) throws Exception {
-    return new LiveCluster(root, changes, new MemoryBudget(LiveMember.MEMORY_BYTES), extensions).startFounders(count);
+    return new LiveCluster(root, count, changes, new MemoryBudget(LiveMember.MEMORY_BYTES), extensions);
   }
 
-  /// All at once: none serves before there is a majority.
-  private LiveCluster startFounders(int count) throws InterruptedException {
-    List<Thread> starts = new ArrayList<>();
-    LiveMember[] started = new LiveMember[count];
-    for (int i = 0; i < count; i++) {
-      int at = i;
-      starts.add(
-          Thread.ofPlatform()
-              .start(
-                  () -> {
-                    try {
-                      started[at] = start("m" + at, founders(count), null);
-                    } catch (Exception e) {
-                      throw new IllegalStateException(e);
-                    }
-                  }));
-    }
-    for (Thread start : starts) {
-      start.join();
-    }
+  /// The first member campaigns at once, which saves the wait for an election timeout.
+  private void startFounders(int count) throws Exception {
     members.clear();
-    members.addAll(List.of(started));
-    return this;
+    for (int i = 0; i < count; i++) {
+      members.add(start("m" + i, founders(count), null));
+    }
+    Await.until(
+        "an election",
+        () -> {
+          members.getFirst().member.campaignIfLeaderless();
+          return members.stream().anyMatch(live -> live.member.hasLeader() || !live.halts.isEmpty());
+        });
+    for (LiveMember live : members) {
+      live.whenReady();
+    }
   }
 
   private static Map<String, List<String>> founders(int count) {
@@ -96,8 +92,8 @@ public final class LiveCluster implements AutoCloseable {
             .withAdvertised(urls(name), List.of("http://" + name + ":2379"))
             .withCluster(cluster -> cluster.withInitial(founders));
     Origin origin = remote == null ? FirstStart.founding(usual).origin() : addition(name, remote);
-    return LiveMember.start(
-        changes.apply(usual), Disks.ofThisMachine(), memory, network.of(origin.memberId()), () -> origin, extensions);
+    World world = RealWorld.create(2);
+    return new LiveMember(changes.apply(usual), world, memory, network.newLinks(), () -> origin, extensions);
   }
 
   private static Origin addition(String name, RemoteCluster remote) {
@@ -115,24 +111,20 @@ public final class LiveCluster implements AutoCloseable {
 
   /// Starts a stopped member again on what it left.
   public void restart(int at) throws Exception {
-    String name = members.get(at).member.config().name();
-    boolean founder = members.get(at).member.config().cluster().initial().containsKey(name);
-    members.set(
-        at,
-        founder
-            ? start(name, members.get(at).member.config().cluster().initial(), null)
-            : start(name, Map.of(), remote()));
+    MemberConfig config = members.get(at).member.config();
+    Map<String, List<String>> founders = config.cluster().initial();
+    members.set(at, start(config.name(), founders, founders.containsKey(config.name()) ? null : remote()).whenReady());
   }
 
   /// Stops all founders, and starts them again together.
   public void restartAll() throws Exception {
-    close();
+    stopAll();
     startFounders(members.size());
   }
 
   /// Starts a member that was added under `name`.
   public LiveMember join(String name) throws Exception {
-    LiveMember joined = start(name, Map.of(), remote());
+    LiveMember joined = start(name, Map.of(), remote()).whenReady();
     members.add(joined);
     return joined;
   }
@@ -175,10 +167,15 @@ public final class LiveCluster implements AutoCloseable {
     assertThat(hashes).containsOnly(hashes.getFirst());
   }
 
-  @Override
-  public void close() throws Exception {
+  private void stopAll() throws Exception {
     for (LiveMember live : members) {
       live.close();
     }
+  }
+
+  @Override
+  public void close() throws Exception {
+    stopAll();
+    network.stop();
   }
 }

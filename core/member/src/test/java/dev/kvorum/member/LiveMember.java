@@ -24,6 +24,7 @@ import dev.kvorum.env.Disk;
 import dev.kvorum.env.Disks;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.RealWorld;
+import dev.kvorum.env.ThreadLoops;
 import dev.kvorum.env.World;
 import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.bootstrap.Startup;
@@ -58,116 +59,91 @@ public final class LiveMember implements AutoCloseable {
   public static final long MEMORY_BYTES = 256L << 20;
 
   public final Member member;
-  public final LinkedBlockingQueue<Throwable> halts;
+  public final LinkedBlockingQueue<Throwable> halts = new LinkedBlockingQueue<>();
   /// How often it was told that it has had no leader for long.
-  public final AtomicInteger leadersLost;
-  public final List<HealingEvent> healing;
+  public final AtomicInteger leadersLost = new AtomicInteger();
+  public final List<HealingEvent> healing = new CopyOnWriteArrayList<>();
+  private final CountDownLatch ready = new CountDownLatch(1);
   private final ThreadPoolExecutor workers;
 
-  private LiveMember(
-      Member member, LinkedBlockingQueue<Throwable> halts, AtomicInteger leadersLost, List<HealingEvent> healing,
-      World world) {
-    this.workers = (ThreadPoolExecutor) world.loops().workers();
-    this.healing = healing;
-    this.member = member;
-    this.halts = halts;
-    this.leadersLost = leadersLost;
+  /// Does not wait until the member serves.
+  LiveMember(
+      MemberConfig config, World world, MemoryBudget memory, PeerLinks links, FirstStart firstStart,
+      Extension.Factory extensions)
+      throws IOException {
+    workers = (ThreadPoolExecutor) world.loops().workers();
+    MemberContext context = new MemberContext(world, memory, links, new Events());
+    member = Member.start(context, config, Startup.of(firstStart), extensions);
+  }
+
+  private final class Events implements Lifecycle {
+    @Override
+    public void ready() {
+      ready.countDown();
+    }
+
+    @Override
+    public void leaderLost() {
+      leadersLost.incrementAndGet();
+    }
+
+    @Override
+    public void healing(HealingEvent event) {
+      healing.add(event);
+    }
+
+    @Override
+    public void halted(String what, Throwable cause) {
+      halts.add(cause);
+      ready.countDown();
+    }
+  }
+
+  /// Starts a cluster of one member, and waits until it serves.
+  public static LiveMember start(MemberConfig config) throws Exception {
+    return start(config, Extension.Factory.NONE);
   }
 
   public static LiveMember start(Path directory) throws Exception {
-    return start(config(directory), Disks.ofThisMachine());
+    return start(config(directory));
   }
 
-  public static LiveMember start(Path directory, Clock clock) throws Exception {
-    return start(config(directory), clock);
+  public static LiveMember start(MemberConfig config, Extension.Factory extensions) throws Exception {
+    return start(config, RealWorld.create(2), new MemoryBudget(MEMORY_BYTES), extensions);
   }
 
   public static LiveMember start(MemberConfig config, Clock clock) throws Exception {
     World real = RealWorld.create(2);
     World world = new World(clock, real.disk(), real.loops(), real.random());
-    return start(config, world);
+    return start(config, world, new MemoryBudget(MEMORY_BYTES), Extension.Factory.NONE);
   }
 
   public static LiveMember start(MemberConfig config, Failpoints failpoints) throws Exception {
-    World real = RealWorld.create(2);
-    World world = new World(real.clock(), real.disk(), real.loops(), real.random(), failpoints);
-    return start(config, world);
+    World world = RealWorld.create(Disks.ofThisMachine(), new ThreadLoops(2), failpoints);
+    return start(config, world, new MemoryBudget(MEMORY_BYTES), Extension.Factory.NONE);
   }
 
-  /// Starts it and waits until it serves.
   public static LiveMember start(MemberConfig config, Disk disk) throws Exception {
     return start(config, disk, new MemoryBudget(MEMORY_BYTES));
   }
 
   public static LiveMember start(MemberConfig config, Disk disk, MemoryBudget memory) throws Exception {
-    return start(config, disk, memory, new NoLinks(), FirstStart.founding(config));
+    return start(config, RealWorld.create(disk, new ThreadLoops(2), Failpoints.NONE), memory, Extension.Factory.NONE);
   }
 
-  public static LiveMember start(
-      MemberConfig config, Disk disk, MemoryBudget memory, PeerLinks links, FirstStart firstStart)
+  private static LiveMember start(MemberConfig config, World world, MemoryBudget memory, Extension.Factory extensions)
       throws Exception {
-    return start(config, disk, memory, links, firstStart, Extension.Factory.NONE);
+    return new LiveMember(config, world, memory, new NoLinks(), FirstStart.founding(config), extensions).whenReady();
   }
 
-  public static LiveMember start(MemberConfig config, Extension.Factory extensions) throws Exception {
-    MemoryBudget memory = new MemoryBudget(MEMORY_BYTES);
-    return start(config, Disks.ofThisMachine(), memory, new NoLinks(), FirstStart.founding(config), extensions);
-  }
-
-  static LiveMember start(
-      MemberConfig config, Disk disk, MemoryBudget memory, PeerLinks links, FirstStart firstStart,
-      Extension.Factory extensions)
-      throws Exception {
-    World real = RealWorld.create(2);
-    World world = new World(real.clock(), disk, real.loops(), real.random());
-    return start(config, world, memory, links, firstStart, extensions);
-  }
-
-  private static LiveMember start(MemberConfig config, World world) throws Exception {
-    MemoryBudget memory = new MemoryBudget(MEMORY_BYTES);
-    return start(config, world, memory, new NoLinks(), FirstStart.founding(config), Extension.Factory.NONE);
-  }
-
-  private static LiveMember start(
-      MemberConfig config, World world, MemoryBudget memory, PeerLinks links, FirstStart firstStart,
-      Extension.Factory extensions)
-      throws Exception {
-    CountDownLatch ready = new CountDownLatch(1);
-    LinkedBlockingQueue<Throwable> halts = new LinkedBlockingQueue<>();
-    AtomicInteger leadersLost = new AtomicInteger();
-    List<HealingEvent> healing = new CopyOnWriteArrayList<>();
-    Lifecycle lifecycle =
-        new Lifecycle() {
-          @Override
-          public void ready() {
-            ready.countDown();
-          }
-
-          @Override
-          public void leaderLost() {
-            leadersLost.incrementAndGet();
-          }
-
-          @Override
-          public void healing(HealingEvent event) {
-            healing.add(event);
-          }
-
-          @Override
-          public void halted(String what, Throwable cause) {
-            halts.add(cause);
-            ready.countDown();
-          }
-        };
-    Member started =
-        Member.start(new MemberContext(world, memory, links, lifecycle), config, Startup.of(firstStart), extensions);
-    LiveMember live = new LiveMember(started, halts, leadersLost, healing, world);
+  /// Waits until the member serves, and stops it if it does not.
+  LiveMember whenReady() throws Exception {
     boolean serves = ready.await(DEADLINE_SECONDS, TimeUnit.SECONDS) && halts.isEmpty();
     if (!serves) {
-      live.close();
+      close();
     }
     assertThat(serves).as("ready; halted by %s", halts).isTrue();
-    return live;
+    return this;
   }
 
   /// The usual configuration with quick ticks.

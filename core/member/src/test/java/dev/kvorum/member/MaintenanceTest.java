@@ -100,7 +100,7 @@ class MaintenanceTest {
       for (CompletableFuture<byte[]> put : beside) {
         LiveMember.await(put); // a log that is copied while it is written is none
       }
-      new TestDisk().image(data, restored);
+      new TestFaults().image(data, restored);
       Files.write(LiveMember.config(restored).dbFile(), db);
     }
     // the log brings it up to date
@@ -172,7 +172,7 @@ class MaintenanceTest {
     MemberConfig small =
         LiveMember.config(directory)
             .withBackend(backend -> backend.withQuotaBytes(1L << 20).withCommitNanos(1_000_000));
-    try (LiveMember live = LiveMember.start(small, Disks.ofThisMachine())) {
+    try (LiveMember live = LiveMember.start(small)) {
       EtcdException full = fill(live);
       assertThat(full).hasMessageContaining("etcdserver: mvcc: database space exceeded");
       AlarmRequest get = AlarmRequest.getDefaultInstance();
@@ -199,7 +199,7 @@ class MaintenanceTest {
     MemberConfig small =
         LiveMember.config(directory)
             .withBackend(backend -> backend.withQuotaBytes(1L << 20).withCommitNanos(1_000_000));
-    try (LiveMember live = LiveMember.start(small, Disks.ofThisMachine())) {
+    try (LiveMember live = LiveMember.start(small)) {
       for (int round = 0; round < 5; round++) {
         fill(live);
         disarm(live);
@@ -257,7 +257,7 @@ class MaintenanceTest {
     // a quick tick would let it campaign again before a slow disk has its first vote
     MemberConfig patient =
         LiveMember.config(directory).withRaft(raft -> raft.withTickNanos(TimeUnit.MILLISECONDS.toNanos(500)));
-    try (LiveMember live = LiveMember.start(patient, Disks.ofThisMachine())) {
+    try (LiveMember live = LiveMember.start(patient)) {
       live.put("k", "v");
       StatusResponse status = live.status();
       assertThat(live.member.clusterVersion()).isEqualTo("3.7.0");
@@ -271,7 +271,7 @@ class MaintenanceTest {
   void historyIsForgottenByItselfByAge() throws Exception {
     AutoCompaction byAge = new AutoCompaction.ByAge(TimeUnit.MILLISECONDS.toNanos(200));
     MemberConfig aged = LiveMember.config(directory).withCompaction(compaction -> compaction.withAuto(byAge));
-    try (LiveMember live = LiveMember.start(aged, Disks.ofThisMachine())) {
+    try (LiveMember live = LiveMember.start(aged)) {
       Await.until(
           "a compaction",
           () -> {

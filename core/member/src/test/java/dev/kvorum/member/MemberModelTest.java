@@ -8,7 +8,6 @@ import dev.kvorum.api.etcdserverpb.LeaseGrantRequest;
 import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.Disks;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.state.request.Compare;
@@ -81,7 +80,7 @@ class MemberModelTest {
   void aMemberIsItsModelOverCleanRestarts() throws Exception {
     Path data = next();
     for (int round = 0; round < 6; round++) {
-      try (LiveMember live = LiveMember.start(config(data), Disks.ofThisMachine())) {
+      try (LiveMember live = LiveMember.start(config(data))) {
         assertSame(live, state);
         List<Step> steps = work(live, 250);
         for (Step step : steps) {
@@ -97,20 +96,20 @@ class MemberModelTest {
   void everyAcknowledgedWriteOutlivesACrashAtAnyMoment() throws Exception {
     Path data = next();
     for (int round = 0; round < 8; round++) {
-      TestDisk disk = new TestDisk();
+      TestFaults faults = new TestFaults();
       Path image = next();
       List<Step> steps;
       int acknowledged;
       State before = state;
-      try (LiveMember live = LiveMember.start(config(data), disk)) {
+      try (LiveMember live = LiveMember.start(config(data), faults.disk)) {
         steps = work(live, 20 + random.nextInt(200));
         acknowledged = 0;
         while (acknowledged < steps.size() && steps.get(acknowledged).answer().isDone()) {
           assertAnswer(steps.get(acknowledged++));
         }
-        disk.image(data, image);
+        faults.image(data, image);
       }
-      try (LiveMember live = LiveMember.start(config(image), Disks.ofThisMachine())) {
+      try (LiveMember live = LiveMember.start(config(image))) {
         state = found(live, before, steps, acknowledged);
       }
       data = image;

@@ -18,7 +18,7 @@ enum OlderPeer {
   /// It makes reports, but announces nothing.
   WITHOUT_ANNOUNCEMENTS;
 
-  /// For [LiveLinks#interceptor].
+  /// For [TestNetwork#interceptor].
   PeerApi imitate(PeerApi member) {
     InvocationHandler handler =
         (_, method, arguments) -> {

@@ -13,14 +13,14 @@ class ReplayMemoryTest {
   @RepeatedTest(4) // the put races with the end of the turn that has made the member ready
   void aReadyMemberTakesWritesAfterItHasReplayedLargeValues(@TempDir Path first, @TempDir Path crashed)
       throws Exception {
-    TestDisk disk = new TestDisk();
+    TestFaults faults = new TestFaults();
     long revision;
-    try (LiveMember live = LiveMember.start(committingEvery(Duration.ofHours(1), first), disk)) {
+    try (LiveMember live = LiveMember.start(committingEvery(Duration.ofHours(1), first), faults.disk)) {
       revision = live.put("large", "v".repeat(1_000_000));
-      disk.image(first, crashed);
+      faults.image(first, crashed);
     }
     MemberConfig config = committingEvery(Duration.ofSeconds(2), crashed);
-    try (LiveMember live = LiveMember.start(config, disk, new MemoryBudget(1L << 20))) {
+    try (LiveMember live = LiveMember.start(config, faults.disk, new MemoryBudget(1L << 20))) {
       assertThat(live.put("small", "v")).isEqualTo(revision + 1);
     }
   }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
-import dev.kvorum.env.Disks;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.state.keys.KeyRange;
@@ -24,7 +23,7 @@ class SlowApplyTest {
   @Test
   void theWarningOfASlowWriteSurvivesOneThatHasNoAnswer() throws Exception {
     MemberConfig allIsSlow = LiveMember.config(directory).withRequests(requests -> requests.withSlowNanos(0));
-    try (LiveMember live = LiveMember.start(allIsSlow, Disks.ofThisMachine())) {
+    try (LiveMember live = LiveMember.start(allIsSlow)) {
       assertThatThrownBy(() -> live.put("k", "v", LEASE)).hasMessageContaining("lease not found");
       assertThatThrownBy(() -> live.compact(99, false)).hasMessageContaining("future revision");
       assertThat(live.put("k", "v")).isEqualTo(2);
@@ -39,7 +38,7 @@ class SlowApplyTest {
         LiveMember.config(directory)
             .withLeases(leases -> leases.withRevokeFirst(true))
             .withRequests(requests -> requests.withFair(false));
-    try (LiveMember live = LiveMember.start(config, Disks.ofThisMachine())) {
+    try (LiveMember live = LiveMember.start(config)) {
       Member member = live.member;
       live.grant(LEASE, 3_600);
       live.put("leased", "v", LEASE);

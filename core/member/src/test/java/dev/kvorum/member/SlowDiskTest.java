@@ -3,7 +3,6 @@ package dev.kvorum.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
-import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Lifetime;
@@ -32,14 +31,13 @@ class SlowDiskTest {
 
   @TempDir Path directory;
 
-  private final TestDisk disk = new TestDisk();
-  private final LiveLinks network = new LiveLinks();
+  private final TestFaults faults = new TestFaults();
   private final long id = MemberIds.ofBootstrap(List.of("http://localhost:2380"), "etcd-cluster");
   private final CountDownLatch hangs = new CountDownLatch(1);
   private final CountDownLatch goesOn = new CountDownLatch(1);
 
   private void hang(String files) {
-    disk.failSyncs(
+    faults.failSyncs(
         path -> {
           if (path.toString().endsWith(files)) {
             hangs.countDown();
@@ -74,7 +72,7 @@ class SlowDiskTest {
   /// Their clients give up after a while, and others come.
   @Test
   void entriesThatAHungLogKeepsFromBeingCommittedAreBounded() throws Exception {
-    try (LiveMember live = LiveMember.start(LiveMember.config(directory), disk, new MemoryBudget(1L << 20))) {
+    try (LiveMember live = LiveMember.start(LiveMember.config(directory), faults.disk, new MemoryBudget(1L << 20))) {
       hang(".wal");
       List<CompletableFuture<byte[]>> puts = new ArrayList<>();
       puts.add(live.putSoon("k0", VALUE));
@@ -97,7 +95,7 @@ class SlowDiskTest {
   void largeWritesWaitForTheDatabaseAndSmallOnesOvertakeThem() throws Exception {
     MemberConfig config = LiveMember.config(directory).withRaft(raft -> raft.withElectionTicks(300));
     MemoryBudget memory = new MemoryBudget(2L << 20);
-    try (LiveMember live = LiveMember.start(config, disk, memory)) {
+    try (LiveMember live = LiveMember.start(config, faults.disk, memory)) {
       hang("db");
       List<CompletableFuture<byte[]>> puts = new ArrayList<>();
       for (int i = 0; i < 19; i++) {
@@ -118,7 +116,7 @@ class SlowDiskTest {
   @Test
   void forwardedValuesWaitWhileTheDatabaseIsTooFarBehindAndSmallOnesDoNot() throws Exception {
     MemoryBudget memory = new MemoryBudget(1L << 20);
-    try (LiveMember live = startAmongOthers(memory)) {
+    try (LiveMember live = LiveMember.start(LiveMember.config(directory), faults.disk, memory)) {
       hang("db");
       for (int i = 0; waitingOf(live) == 0; i++) {
         assertThat(i).isLessThan(40);
@@ -126,7 +124,7 @@ class SlowDiskTest {
         Await.until("an outcome or a wait", () -> put.isDone() || waitingOf(live) > 0);
       }
       List<Entry> both = List.of(put(0, 0, "large", VALUE + VALUE), put(0, 0, "small", ""));
-      network.service(id).receive(new Message.Propose(id, 1, both));
+      live.member.peers().receive(new Message.Propose(id, 1, both));
       live.put("last", "v");
       assertThat(live.all().getKvsList()).extracting(kv -> kv.getKey().toStringUtf8()).contains("small")
           .doesNotContain("large");
@@ -139,7 +137,7 @@ class SlowDiskTest {
   @Test
   void aFollowerDropsEntriesWhileItsLogIsTooFarBehind() throws Exception {
     MemoryBudget memory = new MemoryBudget(1L << 20);
-    try (LiveMember live = startAmongOthers(memory)) {
+    try (LiveMember live = LiveMember.start(LiveMember.config(directory), faults.disk, memory)) {
       long last = live.member.committedIndex(); // the applied index is published only after the member is ready
       long term = live.member.raftTerm();
       List<Message> appends = new ArrayList<>();
@@ -148,8 +146,8 @@ class SlowDiskTest {
         appends.add(new Message.Append(id, 1, 99, i == 1 ? term : 99, last + i - 1, one, last + i));
       }
       hang(".wal");
-      appends.forEach(network.service(id)::receive);
-      network.service(id).receive(new Message.Heartbeat(id, 1, 100, 0, Bytes.EMPTY));
+      appends.forEach(live.member.peers()::receive);
+      live.member.peers().receive(new Message.Heartbeat(id, 1, 100, 0, Bytes.EMPTY));
       Await.until("the last message", () -> live.member.raftTerm() >= 100);
       assertThat((live.member.committedIndex() - last) * VALUE.length())
           .isBetween(memory.share(Part.WRITES), memory.share(Part.WRITES) + VALUE.length());
@@ -173,11 +171,6 @@ class SlowDiskTest {
       cluster.converge();
     }
     assertThat(memory.usedBytes()).isZero();
-  }
-
-  private LiveMember startAmongOthers(MemoryBudget memory) throws Exception {
-    MemberConfig config = LiveMember.config(directory);
-    return LiveMember.start(config, disk, memory, network.of(id), FirstStart.founding(config));
   }
 
   private static Entry put(long term, long index, String key, String value) {

@@ -8,7 +8,6 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.DefragmentRequest;
 import dev.kvorum.api.etcdserverpb.PutResponse;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.Disks;
 import dev.kvorum.member.config.BatchSizes;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.Caller;
@@ -72,8 +71,7 @@ class StopAndHaltTest {
           LiveMember.start(
               LiveMember.config(directory)
                   .withBackend(backend -> backend.withCommitNanos(1_000_000))
-                  .withLog(log -> log.withSnapshotEntries(300)),
-              Disks.ofThisMachine());
+                  .withLog(log -> log.withSnapshotEntries(300)));
       assertThat(live.all().getHeader().getRevision()).isGreaterThanOrEqualTo(revision);
       for (int i = 0; i < 2_000; i++) {
         answers.add(live.putSoon("key" + i % 50, "value" + i));
@@ -92,7 +90,7 @@ class StopAndHaltTest {
   @Test
   void stoppedWhileItDefragmentsItAnswersWhoAskedForItAndLeavesNoCopyBehind() throws Exception {
     MemberConfig smallSteps = LiveMember.config(directory).withBatches(BatchSizes.of(1, 1, 1, 1, 1, 1));
-    LiveMember live = LiveMember.start(smallSteps, Disks.ofThisMachine());
+    LiveMember live = LiveMember.start(smallSteps);
     List<CompletableFuture<byte[]>> puts = new ArrayList<>();
     for (int i = 0; i < 3_000; i++) {
       puts.add(live.putSoon("key" + i, "value"));
@@ -116,12 +114,12 @@ class StopAndHaltTest {
 
   @Test
   void aFailedSyncOfTheLogEndsTheMemberAndNothingIsAcknowledgedAfterIt() throws Exception {
-    TestDisk disk = new TestDisk();
+    TestFaults faults = new TestFaults();
     Path image = directory.resolve("image");
     Path data = directory.resolve("data");
-    LiveMember live = LiveMember.start(LiveMember.config(data), disk);
+    LiveMember live = LiveMember.start(LiveMember.config(data), faults.disk);
     live.put("before", "1");
-    disk.failSyncs(path -> path.toString().endsWith(".wal"));
+    faults.failSyncs(path -> path.toString().endsWith(".wal"));
     List<CompletableFuture<byte[]>> answers = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       answers.add(live.putSoon("after" + i, "1"));
@@ -131,10 +129,10 @@ class StopAndHaltTest {
       assertThatThrownBy(() -> LiveMember.await(answer)).isInstanceOf(EtcdException.class);
     }
     assertThatThrownBy(() -> live.put("late", "1")).hasMessageContaining("etcdserver: server stopped");
-    disk.failSyncs(path -> false);
+    faults.failSyncs(path -> false);
     live.close();
     assertThat(live.halts).as("it is told once").isEmpty();
-    disk.image(data, image);
+    faults.image(data, image);
     try (LiveMember again = LiveMember.start(image)) {
       assertThat(again.all().getKvsList()).extracting(kv -> kv.getKey().toStringUtf8()).contains("before");
     }
@@ -142,10 +140,10 @@ class StopAndHaltTest {
 
   @Test
   void aFailedSyncOfTheDbEndsTheMemberAndLosesNothing() throws Exception {
-    TestDisk disk = new TestDisk();
+    TestFaults faults = new TestFaults();
     MemberConfig quick = LiveMember.config(directory).withBackend(backend -> backend.withCommitNanos(1_000_000));
-    LiveMember live = LiveMember.start(quick, disk);
-    disk.failSyncs(path -> path.endsWith("db"));
+    LiveMember live = LiveMember.start(quick, faults.disk);
+    faults.failSyncs(path -> path.endsWith("db"));
     List<String> acknowledged = new ArrayList<>();
     for (int i = 0; live.halts.isEmpty(); i++) {
       try {
@@ -166,9 +164,9 @@ class StopAndHaltTest {
 
   @Test
   void aHaltedMemberCanStillBeStoppedWithinItsTime() throws Exception {
-    TestDisk disk = new TestDisk();
-    LiveMember live = LiveMember.start(LiveMember.config(directory), disk);
-    disk.failSyncs(path -> true);
+    TestFaults faults = new TestFaults();
+    LiveMember live = LiveMember.start(LiveMember.config(directory), faults.disk);
+    faults.failSyncs(path -> true);
     assertThatThrownBy(() -> live.put("a", "1")).isInstanceOf(EtcdException.class);
     live.close();
   }

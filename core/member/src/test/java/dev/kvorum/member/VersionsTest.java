@@ -2,7 +2,6 @@ package dev.kvorum.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.env.Disks;
 import dev.kvorum.state.request.Request;
 import dev.kvorum.testing.Await;
 import java.nio.file.Path;
@@ -53,7 +52,7 @@ class VersionsTest {
   @Test
   void theFileFollowsADowngradeOnceTheLogDoesNotNeedTheNewerVersion() throws Exception {
     append(new Request.DowngradeVersionTest("3.7.0"), new Request.DowngradeInfoSet(true, "3.6.0"));
-    try (LiveMember live = LiveMember.start(LiveMember.config(directory), Disks.ofThisMachine())) {
+    try (LiveMember live = LiveMember.start(directory)) {
       Set<String> seen = new LinkedHashSet<>();
       Await.until(
           "a file of 3.6",

@@ -10,7 +10,6 @@ import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.Event;
 import dev.kvorum.api.mvccpb.Event.EventType;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.Disks;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.watch.WatchSession;
@@ -180,7 +179,7 @@ class WatchGuaranteesTest {
       ALL_READERS.add(new Reader(RANDOM));
     }
     for (int round = 0; round < ROUNDS; round++) {
-      try (LiveMember live = LiveMember.start(config, Disks.ofThisMachine())) {
+      try (LiveMember live = LiveMember.start(config)) {
         for (Reader reader : ALL_READERS) {
           begin(reader, live);
         }

@@ -9,7 +9,6 @@ import dev.kvorum.api.etcdserverpb.WatchCreateRequest.FilterType;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.Event;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.Disks;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.state.request.Request;
@@ -35,7 +34,7 @@ class WatchLargeRevisionTest {
     MemberConfig config =
         LiveMember.config(directory)
             .withRequests(requests -> requests.withBytesMax(128 * 1024).withTxnOperationsMax(KEYS));
-    live = LiveMember.start(config, Disks.ofThisMachine());
+    live = LiveMember.start(config);
     for (int i = 0; i < KEYS; i += 50) {
       List<Request.Op> puts = new ArrayList<>();
       for (int j = i; j < i + 50; j++) {

@@ -11,7 +11,6 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.Disks;
 import dev.kvorum.member.watch.ResumingClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,7 +33,7 @@ class WatchResumeTest {
 
   @BeforeEach
   void start() throws Exception {
-    live = LiveMember.start(LiveMember.config(directory), Disks.ofThisMachine());
+    live = LiveMember.start(directory);
     for (ResumingClient client : ResumingClient.values()) {
       streams.put(client, new TestWatch(live));
     }

@@ -8,7 +8,6 @@ import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest.FilterType;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.Event.EventType;
-import dev.kvorum.env.Disks;
 import dev.kvorum.member.config.MemberConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +27,7 @@ class WatchStreamTest {
   @BeforeEach
   void start() throws Exception {
     MemberConfig small = LiveMember.config(directory).withRequests(requests -> requests.withBytesMax(16 * 1024));
-    live = LiveMember.start(small, Disks.ofThisMachine());
+    live = LiveMember.start(small);
   }
 
   private static WatchCreateRequest.Builder on(String key) {

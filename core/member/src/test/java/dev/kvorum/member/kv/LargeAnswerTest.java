@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.Disks;
 import dev.kvorum.member.LiveMember;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.PacedAnswer;
@@ -74,7 +73,7 @@ class LargeAnswerTest {
             refuse.accept(MemoryBudget.refusal());
           }
         };
-    try (LiveMember live = LiveMember.start(LiveMember.config(directory), Disks.ofThisMachine())) {
+    try (LiveMember live = LiveMember.start(directory)) {
       live.put("k", "v");
       try (KvView view = live.member.view()) {
         var begun = KvReader.beginRange(view, Request.Range.of(Bytes.utf8("a"), Bytes.utf8("z")));

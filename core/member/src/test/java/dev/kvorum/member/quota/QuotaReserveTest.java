@@ -16,7 +16,6 @@ import static dev.kvorum.member.quota.Writes.send;
 import static dev.kvorum.member.quota.Writes.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.env.Disks;
 import dev.kvorum.member.LiveMember;
 import dev.kvorum.state.request.Request;
 import dev.kvorum.state.request.Request.Op;
@@ -38,7 +37,7 @@ class QuotaReserveTest {
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
     var config = LiveMember.config(directory).withLog(log -> log.withWal(log.wal().withUnsafeNoSync(true)));
-    live = LiveMember.start(config, Disks.ofThisMachine());
+    live = LiveMember.start(config);
     live.grant(LEASE, 600);
   }
 

@@ -1,13 +1,14 @@
 package dev.kvorum.embed.member;
 
 import dev.kvorum.embed.scheduling.ClusterScheduler;
+import dev.kvorum.env.FaultyDisk;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 
 /// What a test has done to a member's disk. The faults outlast a restart. Thread-safe.
-public final class DiskFaults {
+public final class DiskFaults implements FaultyDisk.Faults {
   private final ClusterScheduler scheduler;
   private volatile boolean isFull;
   private volatile long syncNanos;
@@ -38,18 +39,24 @@ public final class DiskFaults {
     return isFull;
   }
 
-  void requireSpace(Path path) throws IOException {
+  @Override
+  public long freeBytes(long actualBytes) {
+    return isFull ? 0 : actualBytes;
+  }
+
+  @Override
+  public void requireSpace(Path path) throws IOException {
     if (isFull) {
       throw new IOException(path + ": No space left on device");
     }
   }
 
-  /// @param closed completes when the member needs the sync no more
-  void delaySync(CompletableFuture<?> closed) throws InterruptedIOException {
+  @Override
+  public void beforeSync(Path file, CompletableFuture<?> frozen) throws InterruptedIOException {
     CompletableFuture<Boolean> repaired = delayEnd;
     long nanos = syncNanos;
     if (nanos > 0) {
-      CompletableFuture<?> end = CompletableFuture.anyOf(repaired, closed);
+      CompletableFuture<?> end = CompletableFuture.anyOf(repaired, frozen);
       try {
         scheduler.delayTask(nanos, end);
       } catch (InterruptedException e) {

@@ -11,6 +11,7 @@ import dev.kvorum.embed.scheduling.ManualScheduler;
 import dev.kvorum.embed.scheduling.OwnedThreads;
 import dev.kvorum.embed.scheduling.RealScheduler;
 import dev.kvorum.embed.settings.MemberPlan;
+import dev.kvorum.member.peer.LocalLinks;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -11,6 +11,8 @@ import dev.kvorum.env.Disks;
 import dev.kvorum.env.MemoryDisk;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.peer.CutLinks;
+import dev.kvorum.member.peer.LocalLinks;
 import dev.kvorum.node.NodeSettings;
 import java.io.IOException;
 import java.net.URI;

@@ -7,10 +7,13 @@ import dev.kvorum.embed.scheduling.OwnedThreads;
 import dev.kvorum.embed.settings.MemberPlan;
 import dev.kvorum.env.Clock;
 import dev.kvorum.env.Disk;
+import dev.kvorum.env.FaultyDisk;
 import dev.kvorum.env.Loop;
 import dev.kvorum.env.World;
 import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.metrics.EtcdMetrics;
+import dev.kvorum.member.peer.CutLinks;
+import dev.kvorum.member.peer.LocalLinks;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.MemoryPlan;
 import dev.kvorum.node.DataDirectory;
@@ -42,7 +45,7 @@ final class MemberRun {
   private final MemberPlan plan;
   private final OwnedThreads threads;
   private final MemberLoops loops;
-  private final MemberDisk disk;
+  private final FaultyDisk disk;
   private final World world;
   private final Executor hashing;
   private final CompletableFuture<IOException> failure = new CompletableFuture<>();
@@ -57,7 +60,7 @@ final class MemberRun {
     this.plan = plan;
     this.threads = new OwnedThreads(plan.name());
     this.loops = new MemberLoops(scheduler, threads);
-    this.disk = new MemberDisk(disk, faults);
+    this.disk = new FaultyDisk(disk, faults);
     this.world = new World(clock, this.disk, loops, scheduler.newRandom());
     this.hashing = scheduler.pool(threads, "passwords", 1, LOGINS_MAX);
     this.callLoop = loops.loop("calls", Integer.MAX_VALUE, () -> {}, cause -> halted("the call loop failed", cause));
@@ -167,7 +170,7 @@ final class MemberRun {
     loops.stop();
     List<String> stuck = threads.end(STOP_NANOS);
     if (stuck.isEmpty()) {
-      disk.closeFiles();
+      disk.closeFiles(e -> LOG.atWarn().setCause(e).log("failed to close a file"));
     } else {
       LOG.atError().addKeyValue("threads", stuck).log("threads did not end in time; the member's files stay open");
     }

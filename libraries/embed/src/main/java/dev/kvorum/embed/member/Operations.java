@@ -1,7 +1,7 @@
 package dev.kvorum.embed.member;
 
 import dev.kvorum.embed.scheduling.ClusterScheduler;
-import dev.kvorum.embed.scheduling.IoTask;
+import dev.kvorum.env.IoTask;
 import dev.kvorum.member.Member;
 import java.io.IOException;
 import java.net.URI;

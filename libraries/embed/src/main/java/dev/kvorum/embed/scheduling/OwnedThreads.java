@@ -2,6 +2,7 @@ package dev.kvorum.embed.scheduling;
 
 import dev.kvorum.client.rpc.ApplicationLoader;
 import dev.kvorum.embed.log.CurrentMember;
+import dev.kvorum.env.IoTask;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

@@ -6,6 +6,8 @@ import dev.kvorum.embed.settings.MemberPlan;
 import dev.kvorum.env.Clock;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.MemoryDisk;
+import dev.kvorum.member.peer.CutLinks;
+import dev.kvorum.member.peer.LocalLinks;
 import dev.kvorum.node.Node;
 import dev.kvorum.node.NodeSettings;
 import java.io.IOException;

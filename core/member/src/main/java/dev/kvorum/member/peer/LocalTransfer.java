@@ -1,7 +1,5 @@
-package dev.kvorum.embed.member;
+package dev.kvorum.member.peer;
 
-import dev.kvorum.member.peer.PeerService;
-import dev.kvorum.member.peer.SnapshotTransfer;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.backend.BackendSnapshot;
 import dev.kvorum.wal.SnapStore;

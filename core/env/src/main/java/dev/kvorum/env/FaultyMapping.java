@@ -1,14 +1,13 @@
-package dev.kvorum.embed.member;
+package dev.kvorum.env;
 
-import dev.kvorum.env.DiskFile;
 import java.nio.ByteBuffer;
 
-/// A mapping of a [MemberFile]. An open mapping keeps its file locked, so the [MemberDisk] has to know it.
-final class MemberMapping implements DiskFile.Mapping {
-  private final MemberDisk disk;
+/// A mapping of a [FaultyFile]. An open mapping keeps its file locked, so the [FaultyDisk] has to know it.
+final class FaultyMapping implements DiskFile.Mapping {
+  private final FaultyDisk disk;
   private final DiskFile.Mapping mapping;
 
-  MemberMapping(MemberDisk disk, DiskFile.Mapping mapping) {
+  FaultyMapping(FaultyDisk disk, DiskFile.Mapping mapping) {
     this.disk = disk;
     this.mapping = mapping;
   }

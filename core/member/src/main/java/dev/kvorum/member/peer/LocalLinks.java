@@ -1,14 +1,10 @@
-package dev.kvorum.embed.member;
+package dev.kvorum.member.peer;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.env.Cancellable;
 import dev.kvorum.env.Clock;
 import dev.kvorum.env.Loop;
-import dev.kvorum.member.peer.PeerLinks;
-import dev.kvorum.member.peer.PeerQuestion;
-import dev.kvorum.member.peer.PeerService;
-import dev.kvorum.member.peer.SnapshotTransfer;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.backend.BackendSnapshot;
@@ -20,8 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// One member's links to the other members in this process. They lose messages only when a member is down or cut off,
-/// or when the link is cut. Thread-safe.
-final class LocalLinks implements PeerLinks {
+/// or when the link is cut. `embed` connects its members with them, and tests extend them. Thread-safe.
+public class LocalLinks implements PeerLinks {
   /// The links of the running members, by member ID.
   private final Map<Long, LocalLinks> network;
   private final CutLinks cuts;
@@ -34,7 +30,7 @@ final class LocalLinks implements PeerLinks {
   private volatile boolean isStopped;
 
   /// @param loop takes the questions of other members, and the timeouts of this member's questions
-  LocalLinks(Map<Long, LocalLinks> network, CutLinks cuts, Clock clock, Loop loop, Executor workers) {
+  public LocalLinks(Map<Long, LocalLinks> network, CutLinks cuts, Clock clock, Loop loop, Executor workers) {
     this.network = network;
     this.cuts = cuts;
     this.clock = clock;
@@ -43,7 +39,7 @@ final class LocalLinks implements PeerLinks {
     this.connectedNanos = clock.nanos();
   }
 
-  void setCutOff(boolean cutOff) {
+  public void setCutOff(boolean cutOff) {
     if (cutOff != (connectedNanos == INACTIVE)) {
       connectedNanos = cutOff ? INACTIVE : clock.nanos();
     }

@@ -1,4 +1,4 @@
-package dev.kvorum.embed.scheduling;
+package dev.kvorum.env;
 
 import java.io.IOException;
 

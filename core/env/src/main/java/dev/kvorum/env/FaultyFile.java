@@ -1,16 +1,15 @@
-package dev.kvorum.embed.member;
+package dev.kvorum.env;
 
-import dev.kvorum.env.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/// A file of a [MemberDisk].
-final class MemberFile implements DiskFile {
-  private final MemberDisk disk;
+/// A file of a [FaultyDisk].
+final class FaultyFile implements DiskFile {
+  private final FaultyDisk disk;
   private final DiskFile file;
 
-  MemberFile(MemberDisk disk, DiskFile file) {
+  FaultyFile(FaultyDisk disk, DiskFile file) {
     this.disk = disk;
     this.file = file;
   }
@@ -62,12 +61,12 @@ final class MemberFile implements DiskFile {
 
   @Override
   public void sync() throws IOException {
-    disk.sync(file::sync);
+    disk.sync(path(), file::sync);
   }
 
   @Override
   public Mapping map(long length) throws IOException {
-    return disk.opened(new MemberMapping(disk, file.map(length)));
+    return disk.opened(new FaultyMapping(disk, file.map(length)));
   }
 
   @Override

@@ -1,8 +1,5 @@
-package dev.kvorum.embed.member;
+package dev.kvorum.env;
 
-import dev.kvorum.embed.scheduling.IoTask;
-import dev.kvorum.env.Disk;
-import dev.kvorum.env.DiskFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,45 +9,67 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Consumer;
 
-/// The disk as one run of a member sees it. It injects [DiskFaults], and does for a killed member what the operating
-/// system does for a killed process: no write follows, and all files are closed. Thread-safe.
-final class MemberDisk implements Disk {
-  private static final Logger LOG = LoggerFactory.getLogger(MemberDisk.class);
-
+/// The disk as one run of a member sees it, if the member shares its process. It injects [Faults], and does for a
+/// killed member what the operating system does for a killed process: no write follows, and all files are closed.
+/// Thread-safe.
+public final class FaultyDisk implements Disk {
   private final Disk disk;
-  private final DiskFaults faults;
+  private final Faults faults;
   private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
   /// A change holds the read lock.
   private final ReadWriteLock changes = new ReentrantReadWriteLock();
   private final CompletableFuture<Boolean> frozen = new CompletableFuture<>();
+
+  /// Called on any thread.
+  public interface Faults {
+    /// Called before each change that needs free space.
+    default void requireSpace(Path file) throws IOException {}
+
+    /// The free space that the disk reports.
+    long freeBytes(long actualBytes);
+
+    /// May delay the sync, or fail it.
+    ///
+    /// @param frozen completes when the member needs the sync no more
+    void beforeSync(Path file, CompletableFuture<?> frozen) throws IOException;
+  }
 
   @FunctionalInterface
   private interface ChangeWithResult<T> {
     T run() throws IOException;
   }
 
-  MemberDisk(Disk disk, DiskFaults faults) {
+  public FaultyDisk(Disk disk, Faults faults) {
     this.disk = disk;
     this.faults = faults;
   }
 
   /// Waits for the changes that are under way, and fails all later ones.
-  void freeze() {
+  public void freeze() {
     frozen.complete(true);
     changes.writeLock().lock();
     changes.writeLock().unlock();
   }
 
+  /// Runs `task` while no change is under way.
+  public void betweenChanges(IoTask task) throws IOException {
+    changes.writeLock().lock();
+    try {
+      task.run();
+    } finally {
+      changes.writeLock().unlock();
+    }
+  }
+
   /// Closes the files and mappings that the member has left open. The member's threads must have ended.
-  void closeFiles() {
+  public void closeFiles(Consumer<Exception> onFailure) {
     for (AutoCloseable file : open) {
       try {
         file.close();
       } catch (Exception e) {
-        LOG.atWarn().setCause(e).log("failed to close a file");
+        onFailure.accept(e);
       }
     }
   }
@@ -91,8 +110,8 @@ final class MemberDisk implements Disk {
     change(change);
   }
 
-  void sync(IoTask sync) throws IOException {
-    faults.delaySync(frozen);
+  void sync(Path path, IoTask sync) throws IOException {
+    faults.beforeSync(path, frozen);
     change(sync);
   }
 
@@ -101,7 +120,7 @@ final class MemberDisk implements Disk {
     if ((mode == OpenMode.CREATE || mode == OpenMode.CREATE_NEW) && !disk.exists(file)) {
       faults.requireSpace(file);
     }
-    return changeWithResult(() -> opened(new MemberFile(this, disk.open(file, mode))));
+    return changeWithResult(() -> opened(new FaultyFile(this, disk.open(file, mode))));
   }
 
   @Override
@@ -131,7 +150,7 @@ final class MemberDisk implements Disk {
 
   @Override
   public long freeBytes(Path directory) {
-    return faults.isFull() ? 0 : disk.freeBytes(directory);
+    return faults.freeBytes(disk.freeBytes(directory));
   }
 
   @Override

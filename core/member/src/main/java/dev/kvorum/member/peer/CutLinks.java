@@ -1,15 +1,14 @@
-package dev.kvorum.embed.member;
+package dev.kvorum.member.peer;
 
-import dev.kvorum.member.peer.PeerLinks;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// The links of one member that have been cut one by one. Thread-safe.
-final class CutLinks {
+public final class CutLinks {
   /// By member ID: when the link was restored, or [PeerLinks#INACTIVE] while it is cut.
   private final Map<Long, Long> restoredNanos = new ConcurrentHashMap<>();
 
-  void set(long member, boolean isCut, long nowNanos) {
+  public void set(long member, boolean isCut, long nowNanos) {
     if (isCut != isCut(member)) {
       restoredNanos.put(member, isCut ? PeerLinks.INACTIVE : nowNanos);
     }
