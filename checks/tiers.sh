@@ -73,16 +73,13 @@ go_checks() {
   go -C interop/go vet ./...
 }
 
-# Prints the times and the report, and exits. A skipped test fails the run, unless it needs ../shared and that folder is
-# missing.
+# Prints the times and the report, and exits. A skipped test fails the run, unless it needs KVORUM_REFERENCE.
 finish() {
-  local jdk shared_is_missing=true
-  [[ ! -d ../shared ]] || shared_is_missing=false
+  local jdk
   echo "==== report; every test and its time is in ${reports#"$PWD"/}/tests.tsv"
   printf '%s\n' "${step_times[@]}" "total: $SECONDS s"
   jdk=$(bin/find-jdk) || exit
   # compiled here, because the step that failed may be the build
   "$jdk/bin/javac" -d "$reports/.classes" tests/testing/src/main/java/dev/kvorum/testing/Report.java || exit
-  exec "$jdk/bin/java" -cp "$reports/.classes" "-Dkvorum.sharedIsMissing=$shared_is_missing" \
-    dev.kvorum.testing.Report 0 "$reports" "$reports/tests.tsv"
+  exec "$jdk/bin/java" -cp "$reports/.classes" dev.kvorum.testing.Report 0 "$reports" "$reports/tests.tsv"
 }

@@ -1,5 +1,5 @@
 # Runs .ci/run on a hosted runner, in a container of Debian 12. The tests are written for root and for Debian's
-# packages; Ubuntu has Chromium only as a snap. The runner has no ../shared, so the tests that need it are skipped.
+# packages; Ubuntu has Chromium only as a snap. The tests that need KVORUM_REFERENCE are skipped.
 name: CI
 
 on:

@@ -22,17 +22,19 @@ func TestEveryReleasedDirectoryOpensWhole(t *testing.T) {
 	openEach(t, archives, origin{"released", "http://127.0.0.1:34002"})
 }
 
-func TestEveryDirectoryOpensWhole(t *testing.T) {
-	openEach(t, harness.Shared(t, "cases/directories/*.tar.xz"), origin{"old", "http://127.0.0.1:35002"})
+func TestEveryDirectoryOfEtcdOpensWhole(t *testing.T) {
+	openEach(t, harness.Glob(t, "testdata/*.tar.xz"), origin{"old", "http://127.0.0.1:35002"})
 }
 
 // openEach also goes there and back: what the server under test leaves behind,
 // the real etcd must read alike.
 func openEach(t *testing.T, archives []string, from origin) {
+	t.Parallel()
 	harness.Needs(t, "tar", "xz")
 	for _, archive := range archives {
 		name := strings.TrimSuffix(filepath.Base(archive), ".tar.xz")
 		t.Run(filepath.Base(filepath.Dir(archive))+"/"+name, func(t *testing.T) {
+			t.Parallel()
 			m := unpack(t, archive, from)
 			user := ""
 			if strings.HasPrefix(name, "auth-") {

@@ -30,21 +30,19 @@ func TestMembersShareTheirIdsWhateverPortsTheyListenOn(t *testing.T) {
 }
 
 func TestAReservedPortRefusesConnectionsUntilAServerListens(t *testing.T) {
-	first := ReservePortPair(t)
-	for _, port := range []int{ReservePort(t), first, first + 1} {
-		address := fmt.Sprintf("127.0.0.1:%d", port)
-		for range 2 { // as over a restart
-			if _, _, err := reserve(port); !errors.Is(err, syscall.EADDRINUSE) {
-				t.Fatalf("a second reservation of port %d: %v", port, err)
-			}
-			if _, err := net.Dial("tcp", address); !errors.Is(err, syscall.ECONNREFUSED) {
-				t.Fatalf("a connection to port %d: %v", port, err)
-			}
-			listener, err := net.Listen("tcp", address)
-			if err != nil {
-				t.Fatal(err)
-			}
-			listener.Close()
+	port := ReservePort(t)
+	address := fmt.Sprintf("127.0.0.1:%d", port)
+	for range 2 { // as over a restart
+		if _, _, err := reserve(port); !errors.Is(err, syscall.EADDRINUSE) {
+			t.Fatalf("a second reservation of port %d: %v", port, err)
 		}
+		if _, err := net.Dial("tcp", address); !errors.Is(err, syscall.ECONNREFUSED) {
+			t.Fatalf("a connection to port %d: %v", port, err)
+		}
+		listener, err := net.Listen("tcp", address)
+		if err != nil {
+			t.Fatal(err)
+		}
+		listener.Close()
 	}
 }

@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"os"
 	"os/exec"
 	"path/filepath"
 	"testing"
@@ -26,22 +25,6 @@ func Installed(tb testing.TB, prefix, name string) string {
 	}
 	Needs(tb, name)
 	return name
-}
-
-// Shared lists what matches a pattern in the optional folder ../shared beside
-// the repository, and skips the test if there is no such folder. The report of
-// a run knows the message.
-func Shared(tb testing.TB, pattern string) []string {
-	tb.Helper()
-	root, err := filepath.EvalSymlinks(Root())
-	if err != nil {
-		tb.Fatal(err)
-	}
-	folder := filepath.Join(root, "..", "shared")
-	if info, err := os.Stat(folder); err != nil || !info.IsDir() {
-		tb.Skip("needs the folder ../shared, which is not part of the repository")
-	}
-	return Glob(tb, filepath.Join(folder, pattern))
 }
 
 // Glob lists what matches a pattern, and fails the test if nothing does.

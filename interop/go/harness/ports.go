@@ -23,29 +23,6 @@ func ReservePort(tb testing.TB) int {
 	return port
 }
 
-// ReservePortPair reserves two consecutive ports, and returns the first.
-func ReservePortPair(tb testing.TB) (port int) {
-	tb.Helper()
-	Await(tb, "two consecutive ports", func() error {
-		first, chosen, err := reserve(0)
-		if err != nil {
-			return err
-		}
-		second, _, err := reserve(chosen + 1)
-		if err != nil {
-			syscall.Close(first)
-			return err
-		}
-		tb.Cleanup(func() {
-			syscall.Close(first)
-			syscall.Close(second)
-		})
-		port = chosen
-		return nil
-	})
-	return port
-}
-
 // ReserveAddress is host:port of a reserved port.
 func ReserveAddress(tb testing.TB) string {
 	tb.Helper()

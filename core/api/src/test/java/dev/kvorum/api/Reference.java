@@ -1,11 +1,11 @@
 package dev.kvorum.api;
 
-import dev.kvorum.testing.SharedData;
+import dev.kvorum.testing.ReferenceFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 
-/// etcd's facts as tables, kept beside the repository; tests that need them are skipped where they are absent.
+/// etcd's facts as tables, from the optional [ReferenceFolder].
 final class Reference {
   private Reference() {}
 
@@ -19,6 +19,6 @@ final class Reference {
   }
 
   static List<String> lines(String file) throws IOException {
-    return Files.readAllLines(SharedData.require("reference/" + file));
+    return Files.readAllLines(ReferenceFolder.require("reference/" + file));
   }
 }

@@ -23,17 +23,14 @@ import org.xml.sax.helpers.DefaultHandler;
 ///
 /// Usage: `Report SINCE DIRECTORY [LIST]`. It reads the files `TEST-*.xml` below `DIRECTORY` that were written after
 /// `SINCE`, in milliseconds of the epoch. The file `LIST` receives the result, seconds and name of every test. The exit
-/// status is 0 only if tests ran and all of them passed. With `-Dkvorum.sharedIsMissing=true`, the tests that need
-/// `../shared` may be skipped.
+/// status is 0 only if tests ran and all of them passed. Only the tests that need the reference folder may be
+/// skipped.
 public final class Report {
   /// The system property that is `true` after a build that failed.
   static final String BUILD_FAILED = "kvorum.buildFailed";
 
-  /// The system property that is `true` if there is no folder `../shared`.
-  private static final String SHARED_IS_MISSING = "kvorum.sharedIsMissing";
-
-  /// The reason for a skip in `SharedData`, and in `harness.Shared` of the Go tests.
-  static final String NEEDS_SHARED = "needs the folder ../shared, which is not part of the repository";
+  /// The reason for a skip in `ReferenceFolder`.
+  static final String NEEDS_REFERENCE = "needs etcd's Raft scripts or reference tables: KVORUM_REFERENCE is not set";
 
   /// What a [SeededTest] prints.
   private static final Pattern SEED = Pattern.compile("-Dkvorum[.]seed=-?\\d+");
@@ -68,7 +65,7 @@ public final class Report {
       Files.write(Path.of(arguments[2]), report.list());
     }
     report.print(System.out);
-    System.exit(report.passes(Boolean.getBoolean(SHARED_IS_MISSING)) ? 0 : 1);
+    System.exit(report.passes() ? 0 : 1);
   }
 
   static Report read(Path directory, Instant since) throws IOException {
@@ -150,11 +147,11 @@ public final class Report {
         "%s passed, %s failed, %s skipped%n", count(Outcome.PASSED), count(Outcome.FAILED), count(Outcome.SKIPPED));
   }
 
-  boolean passes(boolean sharedIsMissing) {
+  boolean passes() {
     List<Result> skipped = with(Outcome.SKIPPED).toList();
     return count(Outcome.PASSED) + skipped.size() > 0
         && count(Outcome.FAILED) == 0
-        && skipped.stream().allMatch(result -> sharedIsMissing && result.reason().endsWith(NEEDS_SHARED));
+        && skipped.stream().allMatch(result -> result.reason().endsWith(NEEDS_REFERENCE));
   }
 
   private long count(Outcome outcome) {

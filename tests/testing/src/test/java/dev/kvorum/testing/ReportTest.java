@@ -56,48 +56,28 @@ class ReportTest {
             "SKIPPED ctl.TestZsh: a_test.go:3: zsh is not installed",
             "SKIPPED a.BTest.mounts: needs root",
             "1 passed, 0 failed, 2 skipped");
-    assertThat(report().passes(true)).isFalse();
+    assertThat(report().passes()).isFalse();
   }
 
   @Test
-  void aTestThatNeedsTheSharedFolderIsNamedAndMayBeSkippedOnlyWithoutThatFolder() throws IOException {
-    writeSkipOfSharedData(directory.resolve("shared"));
-    write(
-        "go",
-        "<testcase classname='cases' name='TestScripts'><skipped message='a_test.go:3: "
-            + Report.NEEDS_SHARED
-            + "&#xA;--- SKIP: TestScripts (0.00s)'/></testcase>");
+  void onlyATestThatNeedsTheReferenceFolderMayBeSkipped() throws IOException {
+    assertThrows(TestAbortedException.class, () -> ReferenceFolder.require("", "table.tsv"));
+    Exception skip = assertThrows(TestAbortedException.class, () -> ReferenceFolder.require(null, "table.tsv"));
+    write("java", "<testcase classname='a.BTest' name='reads'><skipped>" + skip + "</skipped></testcase>");
 
     assertThat(lines())
-        .containsExactly(
-            "SKIPPED cases.TestScripts: a_test.go:3: " + Report.NEEDS_SHARED,
-            "SKIPPED a.BTest.reads: Assumption failed: " + Report.NEEDS_SHARED,
-            "0 passed, 0 failed, 2 skipped");
-    assertThat(report().passes(true)).isTrue();
-    assertThat(report().passes(false)).isFalse();
+        .containsExactly("SKIPPED a.BTest.reads: " + Report.NEEDS_REFERENCE, "0 passed, 0 failed, 1 skipped");
+    assertThat(report().passes()).isTrue();
 
     write("other", "<testcase classname='a.BTest' name='mounts'><skipped>needs root</skipped></testcase>");
-    assertThat(report().passes(true)).isFalse();
+    assertThat(report().passes()).isFalse();
   }
 
   @Test
-  void aSkipForAFileThatTheSharedFolderLacksIsNoPass() throws IOException {
-    writeSkipOfSharedData(Files.createDirectory(directory.resolve("shared")));
-
-    assertThat(lines()).first().asString().endsWith("table.tsv is missing");
-    assertThat(report().passes(true)).isFalse();
-  }
-
-  @Test
-  void theGoTestsGiveTheReasonThatTheReportKnows() {
-    assertThat(Repository.root().resolve("interop/go/harness/needs.go"))
-        .content(UTF_8)
-        .contains("Skip(\"" + Report.NEEDS_SHARED + "\")");
-  }
-
-  private void writeSkipOfSharedData(Path folder) throws IOException {
-    Exception skip = assertThrows(TestAbortedException.class, () -> SharedData.require(folder, "table.tsv"));
-    write("java", "<testcase classname='a.BTest' name='reads'><skipped>" + skip + "</skipped></testcase>");
+  void aFileThatTheReferenceFolderLacksFailsTheTest() {
+    assertThat(ReferenceFolder.require("tests", "released")).isEqualTo(Repository.root().resolve("tests/released"));
+    assertThat(assertThrows(AssertionError.class, () -> ReferenceFolder.require(directory.toString(), "table.tsv")))
+        .hasMessageContaining("lacks " + directory.resolve("table.tsv"));
   }
 
   @Test
@@ -111,7 +91,7 @@ class ReportTest {
     assertThat(lines())
         .containsExactly(
             "FAILED a.BTest.fails: 1 is not 2", "FAILED a.BTest.throws: closed", "1 passed, 2 failed, 0 skipped");
-    assertThat(report().passes(true)).isFalse();
+    assertThat(report().passes()).isFalse();
   }
 
   @Test
@@ -149,7 +129,7 @@ class ReportTest {
 
     assertThat(lines()).containsExactly("1 passed, 0 failed, 0 skipped");
     assertThat(report().list()).containsExactly("PASSED\t1.5\ta.BTest.passes", "OTHER_TIER\t0\tpatroni.TestFailover");
-    assertThat(report().passes(false)).isTrue();
+    assertThat(report().passes()).isTrue();
   }
 
   @Test
@@ -157,7 +137,7 @@ class ReportTest {
     Files.setLastModifiedTime(write("old", PASSED), FileTime.fromMillis(0));
 
     assertThat(lines()).containsExactly("No test ran.", "0 passed, 0 failed, 0 skipped");
-    assertThat(report().passes(true)).isFalse();
+    assertThat(report().passes()).isFalse();
   }
 
   @Test

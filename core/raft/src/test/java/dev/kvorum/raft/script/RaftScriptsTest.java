@@ -3,7 +3,7 @@ package dev.kvorum.raft.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import dev.kvorum.testing.SharedData;
+import dev.kvorum.testing.ReferenceFolder;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.opentest4j.TestAbortedException;
 
-/// Plays our scripts, and etcd raft's own where they are at hand beside the repository.
+/// Plays our scripts, and etcd raft's own from the optional [ReferenceFolder].
 class RaftScriptsTest {
   private static final Path OURS = Path.of("src/test/resources/testdata");
 
@@ -30,7 +30,7 @@ class RaftScriptsTest {
   @TestFactory
   Stream<DynamicTest> etcdsScriptsGiveWhatTheySay() throws IOException {
     try {
-      return tests(SharedData.require("conformance/raft"));
+      return tests(ReferenceFolder.require("conformance/raft"));
     } catch (TestAbortedException skip) {
       // Surefire reports a skipped test, but not a skipped factory
       return Stream.of(DynamicTest.dynamicTest("all", () -> abort(String.valueOf(skip.getMessage()))));
