@@ -2,6 +2,10 @@ package dev.kvorum.env;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,5 +22,20 @@ class SearchDomainsTest {
   void namesAreTriedInGosOrder(String lines, String hostName, String name, String candidates) {
     assertThat(SearchDomains.parse(lines.replace('|', '\n'), hostName).candidates(name))
         .containsExactly(candidates.split(" ", -1));
+  }
+
+  @Test
+  void anSrvLookupTriesEachNameUntilOneHasRecords() throws Exception {
+    SearchDomains search = SearchDomains.parse("search x y z", "host");
+    try (NameServer server = new NameServer()) {
+      FutureTask<List<String>> places = new FutureTask<>(() -> SrvRecords.find(server.url(), "a.b", search));
+      Thread.ofPlatform().daemon().start(places);
+
+      assertThat(server.answer(List.of())).isEqualTo("a.b.");
+      assertThat(server.answer(List.of())).isEqualTo("a.b.x.");
+      byte[] hostAndPort = {0, 0, 0, 0, 0, 80, 1, 'm', 0};
+      assertThat(server.answer(List.of(hostAndPort))).isEqualTo("a.b.y.");
+      assertThat(places.get(30, TimeUnit.SECONDS)).containsExactly("m:80");
+    }
   }
 }

@@ -2,8 +2,11 @@ package dev.kvorum.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.client.ClientListener;
+import dev.kvorum.client.ClientOptions;
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.Lease;
+import dev.kvorum.client.Settings;
 import dev.kvorum.client.WatchRequest;
 import dev.kvorum.client.rpc.ApplicationLoader;
 import dev.kvorum.embed.Kvorum;
@@ -44,12 +47,25 @@ class ClassLoaderTest {
     Runnable listener = probe.apply("cache listener");
     Runnable watch = probe.apply("watch listener");
     Runnable lease = probe.apply("lease listener");
+    Runnable parser = probe.apply("parser of a changed setting");
+    Runnable setting = probe.apply("listener of a setting");
+    Runnable discovery = probe.apply("discovery listener");
+    Function<String, String> parse =
+        text -> {
+          parser.run();
+          return text;
+        };
+    etcd.keys().delete("data/a"); // or the caller's thread would parse it
     try (var _ = LeaderSelector.start(etcd, "leaders", "a", _ -> task.run());
         PrefixCache cache = PrefixCache.open(etcd, "data/");
         var _ = etcd.watch(WatchRequest.prefix("data/"), Runnable::run, _ -> watch.run());
+        LiveConfig<String> config = LiveConfig.ofKey(etcd, "data/a", parse, "none");
+        ServiceDiscovery services = ServiceDiscovery.open(etcd, "services/a");
         Lease kept = etcd.leases().keep(Duration.ofMinutes(1));
         HeldLock lock = new Mutex(etcd, "lock").acquire()) {
       cache.addListener((_, _) -> listener.run());
+      config.addListener(_ -> setting.run());
+      services.addListener(_ -> discovery.run());
       kept.onChange(_ -> lease.run());
       lock.lost().thenRun(probe.apply("lost"));
       etcd.scheduler().after(0, probe.apply("timer"));
@@ -74,6 +90,26 @@ class ClassLoaderTest {
             assertThat(loadersOfCallbacks(etcd)).allSatisfy((name, seen) -> assertThat(seen).as(name).isSameAs(loader));
           }
         }
+      }
+    }
+  }
+
+  @Test
+  void theListenerOfAClientHasTheLoaderOfItsCreator() throws Exception {
+    CompletableFuture<ClassLoader> seen = new CompletableFuture<>();
+    ClientListener listener =
+        new ClientListener() {
+          @Override
+          public void onRequest(CompletedRequest request) {
+            seen.complete(Thread.currentThread().getContextClassLoader());
+          }
+        };
+    try (Kvorum server = Kvorum.start()) {
+      Settings settings = Settings.of(server.listen().getFirst().toString());
+      ClientOptions options = ClientOptions.defaults().listener(listener);
+      try (Etcd etcd = createdWith(application, () -> Etcd.connect(settings, options))) {
+        etcd.keys().put("a", "1");
+        assertThat(seen.get(30, TimeUnit.SECONDS)).isSameAs(application);
       }
     }
   }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CounterTest extends RecipeFixture {
@@ -44,6 +45,17 @@ class CounterTest extends RecipeFixture {
       numbers.add(task);
       etcd.scheduler().run(task);
     }
+    advance(20);
+    assertThat(numbers).extracting(Future::resultNow).doesNotHaveDuplicates();
+  }
+
+  /// Tomcat has 200 threads by default.
+  @Test
+  void twoHundredThreadsShareOneCounter() {
+    member.slowDisk(Duration.ofMillis(5));
+    List<FutureTask<Long>> numbers =
+        Stream.generate(() -> new FutureTask<>(counter::incrementAndGet)).limit(200).toList();
+    numbers.forEach(etcd.scheduler()::run);
     advance(20);
     assertThat(numbers).extracting(Future::resultNow).doesNotHaveDuplicates();
   }
