@@ -17,6 +17,7 @@
   </licenses>
 
   <modules>
+    <module>checks</module>
     <module>tests/testing</module>
     <module>core/env</module>
     <module>core/env-linux</module>
@@ -82,6 +83,8 @@
     <junit.version>6.1.3</junit.version>
     <!-- the tags of dev.kvorum.testing.CiTier and LongTier; the profiles at the end include them -->
     <excludedGroups>ci,long</excludedGroups>
+    <!-- test JVMs at a time; more in the modules whose tests others would wait for longest -->
+    <forkCount>1</forkCount>
     <skipTests>false</skipTests>
     <!-- true leaves only the tests of interop, as skipITs leaves only the others -->
     <skipUnitTests>${skipTests}</skipUnitTests>
@@ -529,7 +532,7 @@
     </pluginManagement>
     <plugins>
       <plugin>
-        <!-- .mvn/maven.config builds two modules at a time, and .mvn/jvm.config hides Maven's warning that this plugin is
+        <!-- .mvn/maven.config builds modules in parallel, and .mvn/jvm.config hides Maven's warning that this plugin is
              not marked thread-safe. The plugin writes its cache of JDKs for this parent, before any module starts. -->
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.3.0</version>
@@ -684,39 +687,6 @@
                 </configuration>
               </execution>
             </executions>
-          </plugin>
-          <plugin>
-            <!-- once, over all modules -->
-            <artifactId>maven-checkstyle-plugin</artifactId>
-            <version>3.6.0</version>
-            <inherited>false</inherited>
-            <executions>
-              <execution>
-                <phase>validate</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-                <configuration>
-                  <configLocation>checks/style.xml</configLocation>
-                  <suppressionsLocation>checks/exempt.xml</suppressionsLocation>
-                  <sourceDirectories>
-                    <sourceDirectory>${project.basedir}</sourceDirectory>
-                  </sourceDirectories>
-                  <includes>*/src/*/java/**/*.java,*/*/src/*/java/**/*.java</includes>
-                  <includeResources>false</includeResources>
-                  <includeTestResources>false</includeTestResources>
-                  <consoleOutput>true</consoleOutput>
-                </configuration>
-              </execution>
-            </executions>
-            <dependencies>
-              <dependency>
-                <groupId>com.puppycrawl.tools</groupId>
-                <artifactId>checkstyle</artifactId>
-                <!-- the newest that runs in a Maven on Java 17 -->
-                <version>12.3.1</version>
-              </dependency>
-            </dependencies>
           </plugin>
         </plugins>
       </build>

@@ -5,11 +5,13 @@ begin() {
   reports=$PWD/build/tests/$1
   rm -rf "$reports"
   mkdir -p "$reports"
-  step_times=()
+  JAVA_HOME=$(bin/find-jdk) || exit # on JDK 25, Maven compiles in its own JVM
+  export JAVA_HOME
 }
 
-# Runs the command after $1 as the step named $1, and collects the JUnit reports that it writes. A step without reports
-# counts as one test. So does a step that fails although none of its tests did, such as a build that does not compile.
+# Runs the command after $1 as the step named $1, and collects its JUnit reports: those in $step_reports, or else the
+# new ones of Maven. A step without reports counts as one test. So does a step that fails although none of its tests
+# did, such as a build that does not compile.
 step() {
   local name=$1 started=$SECONDS status=0 failure=
   local step_reports=$reports/$name
@@ -18,8 +20,9 @@ step() {
   mkdir -p "$step_reports"
   touch "$step_reports/started"
   "$@" || status=$?
-  find . -maxdepth 5 -path './*/target/*-reports/TEST-*.xml' -newer "$step_reports/started" \
-    -exec cp -t "$step_reports" {} +
+  compgen -G "$step_reports/TEST-*.xml" >/dev/null ||
+    find . -maxdepth 5 -path './*/target/*-reports/TEST-*.xml' -newer "$step_reports/started" \
+      -exec cp -t "$step_reports" {} +
   if ((status != 0)) && ! grep -qsE '<(failure|error)[ >]' "$step_reports"/TEST-*.xml; then
     failure="<failure message='exit status $status'/>"
   fi
@@ -27,25 +30,14 @@ step() {
     echo "<testcase classname='step' name='$name' time='$((SECONDS - started))'>$failure</testcase>" \
       >"$step_reports/TEST-step.xml"
   fi
-  step_times+=("$name: $((SECONDS - started)) s")
+  echo "$name: $((SECONDS - started)) s" >>"$reports/times"
   return "$status"
 }
 
 # The Java tests of the module interop, against the archive and the jars that are already built. $@ goes to Maven.
 interop_java_tests() {
-  mvn -B -ntp -pl interop -am verify -DskipUnitTests -Dexec.skip -Dkvorum.archive=no "$@"
-}
-
-# Installs the published artifacts that are already built into the local Maven repository.
-install_artifacts() {
-  local artifact pom name files
-  for artifact in bom client embed junit recipes grpc-resolver spring-boot-starter spring-cloud-discovery; do
-    pom=libraries/$artifact/target/published-pom.xml
-    name=libraries/$artifact/target/$artifact-$(sed -n 's|^  <version>\(.*\)</version>|\1|p' "$pom")
-    files=("-Dfile=$name.jar" "-Dsources=$name-sources.jar" "-Djavadoc=$name-javadoc.jar")
-    [[ $artifact != bom ]] || files=("-Dfile=$pom")
-    mvn -B -ntp -q --non-recursive install:install-file "-DpomFile=$pom" "${files[@]}" || return
-  done
+  mvn -B -ntp -pl interop -am verify -DskipUnitTests -Dexec.skip -Dkvorum.archive=no -Denforcer.skip \
+    -Dmaven.compiler.useIncrementalCompilation=false "$@"
 }
 
 # The tests of examples/ on Java $1, against the installed artifacts.
@@ -75,11 +67,10 @@ go_checks() {
 
 # Prints the times and the report, and exits. A skipped test fails the run, unless it needs KVORUM_REFERENCE.
 finish() {
-  local jdk
   echo "==== report; every test and its time is in ${reports#"$PWD"/}/tests.tsv"
-  printf '%s\n' "${step_times[@]}" "total: $SECONDS s"
-  jdk=$(bin/find-jdk) || exit
+  cat "$reports/times"
+  echo "total: $SECONDS s"
   # compiled here, because the step that failed may be the build
-  "$jdk/bin/javac" -d "$reports/.classes" tests/testing/src/main/java/dev/kvorum/testing/Report.java || exit
-  exec "$jdk/bin/java" -cp "$reports/.classes" dev.kvorum.testing.Report 0 "$reports" "$reports/tests.tsv"
+  "$JAVA_HOME/bin/javac" -d "$reports/.classes" tests/testing/src/main/java/dev/kvorum/testing/Report.java || exit
+  exec "$JAVA_HOME/bin/java" -cp "$reports/.classes" dev.kvorum.testing.Report 0 "$reports" "$reports/tests.tsv"
 }

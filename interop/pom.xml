@@ -11,6 +11,9 @@
   <artifactId>interop</artifactId>
   <description>Our bytes and wire against the Go programs and other clients. Tests only.</description>
 
+  <properties>
+    <forkCount>2</forkCount>
+  </properties>
   <dependencyManagement>
     <dependencies>
       <!-- jetcd's Vert.x brings one Netty, grpc-netty another: one for both -->

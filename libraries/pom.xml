@@ -13,6 +13,9 @@
   <description>How the published jars are built. Their published poms are flattened, and do not name this parent.</description>
 
   <properties>
+    <!-- The compiler checks the Javadoc of this package of dev.kvorum. Only a release makes the pages. -->
+    <api.package>${project.artifactId}</api.package>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- Spring's BOMs are not imported, because they would change the libraries of the server in the tests. -->
     <spring-boot.version>4.2.0</spring-boot.version>
     <spring-cloud.version>5.1.0</spring-cloud.version>
@@ -40,6 +43,22 @@
         <targetPath>META-INF</targetPath>
       </resource>
     </resources>
+    <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-Xdoclint:all/protected,-missing</arg>
+                <arg>-Xdoclint/package:dev.kvorum.${api.package}</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 
   <profiles>
@@ -107,7 +126,7 @@
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
               <sourceFileIncludes>
-                <include>dev/kvorum/${project.artifactId}/*.java</include>
+                <include>dev/kvorum/${api.package}/*.java</include>
               </sourceFileIncludes>
             </configuration>
             <executions>

@@ -14,6 +14,7 @@
     <maven.compiler.release>21</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <exempt>IntervalTreeTest|MemberModelTest|RaftLoop|WatchGuaranteesTest|WatchMemoryTest</exempt>
+    <forkCount>2</forkCount>
   </properties>
   <dependencies>
     <dependency>

@@ -12,6 +12,7 @@
   <name>Kvorum gRPC name resolver</name>
   <description>A name resolver for grpc-java that finds the instances of etcd:///service in etcd.</description>
   <properties>
+    <api.package>grpc</api.package>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
@@ -60,14 +61,6 @@
               }
             </moduleInfoSource>
           </module>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration>
-          <sourceFileIncludes>
-            <include>dev/kvorum/grpc/*.java</include>
-          </sourceFileIncludes>
         </configuration>
       </plugin>
     </plugins>

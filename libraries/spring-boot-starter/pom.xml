@@ -12,6 +12,7 @@
   <name>Kvorum Spring Boot starter</name>
   <description>An etcd client, configuration from etcd, a health indicator, locks and leaders for Spring Boot.</description>
   <properties>
+    <api.package>spring</api.package>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
@@ -127,14 +128,6 @@
               <Automatic-Module-Name>dev.kvorum.spring</Automatic-Module-Name>
             </manifestEntries>
           </archive>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration>
-          <sourceFileIncludes>
-            <include>dev/kvorum/spring/*.java</include>
-          </sourceFileIncludes>
         </configuration>
       </plugin>
     </plugins>

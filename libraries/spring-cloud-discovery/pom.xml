@@ -12,6 +12,7 @@
   <name>Kvorum Spring Cloud discovery</name>
   <description>Service registration, discovery and load balancing on etcd for Spring Cloud.</description>
   <properties>
+    <api.package>discovery</api.package>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
@@ -67,14 +68,6 @@
               <Automatic-Module-Name>dev.kvorum.discovery</Automatic-Module-Name>
             </manifestEntries>
           </archive>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration>
-          <sourceFileIncludes>
-            <include>dev/kvorum/discovery/*.java</include>
-          </sourceFileIncludes>
         </configuration>
       </plugin>
     </plugins>

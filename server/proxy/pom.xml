@@ -11,6 +11,9 @@
   </parent>
   <artifactId>proxy</artifactId>
   <description>etcd gateway and etcd grpc-proxy.</description>
+  <properties>
+    <forkCount>2</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.kvorum</groupId>

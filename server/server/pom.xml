@@ -14,6 +14,7 @@
     <maven.compiler.release>21</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <exempt>MemoryCeilingTest</exempt>
+    <forkCount>3</forkCount>
   </properties>
   <dependencies>
     <dependency>

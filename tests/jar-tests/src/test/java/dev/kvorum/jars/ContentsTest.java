@@ -87,13 +87,8 @@ class ContentsTest {
 
   @ParameterizedTest
   @CsvSource({"client, Etcd", "embed, Kvorum", "junit, EtcdTest", "recipes, Mutex"})
-  void sourcesAndJavadocDescribeThePublicPackage(String artifact, String type) throws IOException {
-    String path = "dev/kvorum/" + artifact + "/";
-
-    assertThat(Jars.files(Jars.of(artifact, "-sources"))).contains(path + type + ".java");
-    assertThat(Jars.files(Jars.of(artifact, "-javadoc")))
-        .contains(path + type + ".html")
-        .noneMatch(file -> file.matches(path + "(?!class-use/).*/.*"));
+  void theSourcesHaveThePublicPackage(String artifact, String type) throws IOException {
+    assertThat(Jars.files(Jars.of(artifact, "-sources"))).contains("dev/kvorum/" + artifact + "/" + type + ".java");
   }
 
   @ParameterizedTest

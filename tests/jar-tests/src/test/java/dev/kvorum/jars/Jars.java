@@ -15,7 +15,7 @@ final class Jars {
     return of(artifact, "");
   }
 
-  /// @param suffix empty, `-sources` or `-javadoc`
+  /// @param suffix empty or `-sources`
   static Path of(String artifact, String suffix) {
     return target(artifact).resolve(artifact + "-" + System.getProperty("kvorum.version") + suffix + ".jar");
   }
