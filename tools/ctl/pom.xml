@@ -50,17 +50,22 @@
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <!-- Interruption needs sun.misc.Signal, and no other switch lets javac take it without a warning -->
-          <release combine.self="override"></release>
-          <!-- a javac in Maven's JVM ignores that switch -->
-          <fork>true</fork>
-          <source>25</source>
-          <target>25</target>
-          <compilerArgs combine.children="append">
-            <arg>-XDignore.symbol.file</arg>
-          </compilerArgs>
-        </configuration>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <!-- Interruption needs sun.misc.Signal, and no other switch lets javac take it without a warning -->
+              <release combine.self="override"></release>
+              <!-- a javac in Maven's JVM ignores that switch -->
+              <fork>true</fork>
+              <source>25</source>
+              <target>25</target>
+              <compilerArgs combine.children="append">
+                <arg>-XDignore.symbol.file</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
