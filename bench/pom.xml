@@ -9,9 +9,6 @@
     <version>${revision}</version>
   </parent>
   <artifactId>bench</artifactId>
-  <properties>
-    <exempt>Main</exempt>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.kvorum</groupId>
@@ -42,7 +39,6 @@
       <artifactId>rig</artifactId>
     </dependency>
     <dependency>
-      <!-- the rig reserves its ports with it -->
       <groupId>dev.kvorum</groupId>
       <artifactId>testing</artifactId>
       <scope>compile</scope>

@@ -1,5 +1,7 @@
 package dev.kvorum.bench;
 
+import dev.kvorum.bench.measure.Command;
+import dev.kvorum.testing.Arguments;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,39 +15,23 @@ import java.util.Map;
 /// READMEs. [PageText] has the notation.
 ///
 /// The output of each run stays in `bench/target/page/COMMIT`, so a second call measures only what is missing.
-final class Page {
-  static final String COMMAND = "page";
-
+///
+/// @param other the server to compare with
+record Page(Path root, String other) implements Command {
   private static final List<String> FILES = List.of("docs/PERFORMANCE.md", "README.md", "README.zh-CN.md");
   /// Stands for the other server in the page's commands.
   private static final String OTHER = "PATH_TO_ETCD";
   private static final String ALL_BUT_PAGES = ":!*.md";
 
-  private final Path root;
-  private final String other;
-
-  Page(Path root, String[] args) {
-    Arguments arguments = new Arguments(args);
-    this.root = root;
-    this.other = arguments.text("--against", "");
-    arguments.mustBeUsedUp();
-    if (other.isEmpty()) {
-      throw new IllegalArgumentException(COMMAND + " needs --against " + OTHER);
+  static Page parse(Path root, Arguments arguments) {
+    if (!arguments.has("--against")) {
+      throw new IllegalArgumentException("page needs --against " + OTHER);
     }
+    return new Page(root, arguments.text("--against", ""));
   }
 
-  /// The exit status.
-  int run() throws InterruptedException {
-    try {
-      write();
-      return 0;
-    } catch (IOException | IllegalStateException e) {
-      System.err.println("bench: " + e.getMessage());
-      return 1;
-    }
-  }
-
-  private void write() throws IOException, InterruptedException {
+  @Override
+  public boolean run() throws IOException, InterruptedException {
     if (!git("status", "--porcelain").isEmpty()) {
       throw new IOException("the working tree has changes that are not committed");
     }
@@ -63,6 +49,7 @@ final class Page {
     for (String file : FILES) {
       Files.writeString(root.resolve(file), read(file).filled(outputs, stamp));
     }
+    return true;
   }
 
   private PageText read(String file) throws IOException {

@@ -1,8 +1,8 @@
-/// Load against running servers: closed-loop gRPC clients in a process of their own, our server and another etcd
-/// measured in turns on the same machine.
+/// Load against running servers, from a process of its own. Kvorum and another etcd are measured in turns on the same
+/// machine. Start at [Main]; `bench/README.md` has the commands.
 ///
-/// The clients speak HTTP/2 through [Http2Connection], a lean client on one selector thread, so that on a small machine
-/// the processor time goes to the server under test. Start at [Main]; `bench/README.md` has the commands.
+/// The packages `grpc`, `load` and `measure` use each other in this order. Each other package has the benchmarks of one
+/// subject.
 @NullMarked
 package dev.kvorum.bench;
 

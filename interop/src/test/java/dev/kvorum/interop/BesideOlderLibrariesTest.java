@@ -3,12 +3,12 @@ package dev.kvorum.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.Repository;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,22 +23,16 @@ class BesideOlderLibrariesTest {
   @TempDir Path directory;
 
   @Test
-  void theClientWorksOnJava17BesideJetcdAndItsOlderLibraries() throws IOException, InterruptedException {
+  void theClientWorksOnJava17BesideJetcdAndItsOlderLibraries() throws IOException {
     Optional<Path> java = java17();
     assumeTrue(java.isPresent(), "no JDK 17: not in JAVA_HOME_17_X64, nor in /usr/lib/jvm");
     Path target = Repository.root().resolve("interop/beside/target");
     try (Node etcd = Node.alone(Program.underTest(), directory).serve()) {
-      Process program =
-          new ProcessBuilder(
-                  java.get().toString(),
-                  "-cp",
-                  target.resolve("beside.jar") + ":" + target.resolve("lib") + "/*",
-                  "dev.kvorum.beside.Main",
-                  etcd.clientUrl())
-              .redirectErrorStream(true)
-              .start();
-      String output = new String(program.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      assertThat(program.waitFor()).as(output).isZero();
+      String classPath = target.resolve("beside.jar") + ":" + target.resolve("lib") + "/*";
+      String output =
+          Commands.run(
+              java.get().toString(), "-XX:TieredStopAtLevel=1", "-cp", classPath, "dev.kvorum.beside.Main",
+              etcd.clientUrl());
       assertThat(output).contains("Java 17", "grpc-api-1.60", "protobuf-java-3.24", "netty-buffer-4.1");
     }
   }

@@ -40,7 +40,7 @@ class FarLeasesTest {
   void start(@TempDir Path directory) {
     cluster = Cluster.start(directory, Conditions.NONE.withRtt(40), Collections.nCopies(3, Program.underTest()));
     leader = cluster.leader();
-    follower = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
+    follower = cluster.allExcept(leader).getFirst();
   }
 
   @AfterEach
@@ -65,7 +65,7 @@ class FarLeasesTest {
 
   @Test
   void leasesOutliveALeaderThatIsKilled() throws Exception {
-    keepLeases(leader::kill, cluster.nodes().stream().map(Node::clientUrl).toArray(String[]::new));
+    keepLeases(leader::kill, cluster.clientUrls());
   }
 
   /// @param fault happens after 20 s

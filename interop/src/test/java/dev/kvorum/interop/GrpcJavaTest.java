@@ -29,6 +29,7 @@ import dev.kvorum.api.v3lockpb.LockGrpc;
 import dev.kvorum.api.v3lockpb.LockRequest;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
+import dev.kvorum.rig.TlsFiles;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.Tier;
@@ -78,13 +79,8 @@ class GrpcJavaTest {
   @LongTier
   @Test
   void itWorksWithMutualTls() throws Exception {
-    SelfSigned files = SelfSigned.create(directory);
-    String[] flags = {
-      "--cert-file=" + files.certificate(),
-      "--key-file=" + files.privateKey(),
-      "--trusted-ca-file=" + files.certificate(),
-      "--client-cert-auth"
-    };
+    TlsFiles files = TlsFiles.selfSigned(directory);
+    String[] flags = files.mutualFlags("--").toArray(String[]::new);
     try (Node etcd = Node.alone(Program.underTest(), directory, flags).useClientTls().serve()) {
       checkAll(
           etcd,

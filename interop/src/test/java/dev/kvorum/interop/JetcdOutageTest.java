@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Conditions;
-import dev.kvorum.rig.Host;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
 import dev.kvorum.testing.Await;
@@ -62,11 +61,11 @@ class JetcdOutageTest {
 
   @Test
   void aWatchMovesToAnotherEndpointOrWaitsAtItsOnlyOne() throws Exception {
-    try (Cluster cluster = new Cluster(directory, Conditions.NONE, List.of(), _ -> Host.LOOPBACK)) {
+    try (Cluster cluster = new Cluster(directory, Conditions.NONE)) {
       cluster.found(Collections.nCopies(3, Program.underTest()), Node::peerRelay);
       Node leader = cluster.leader();
-      Node victim = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
-      String[] urls = cluster.nodes().stream().map(Node::clientUrl).toArray(String[]::new);
+      Node victim = cluster.allExcept(leader).getFirst();
+      String[] urls = cluster.clientUrls();
       try (Client writer = Client.builder().endpoints(leader.clientUrl()).build();
           Client all = Client.builder().endpoints(urls).build();
           Client one = Client.builder().endpoints(victim.clientUrl()).build()) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
+import dev.kvorum.rig.TlsFiles;
 import dev.kvorum.testing.CiTier;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -27,20 +28,20 @@ class JetcdTlsTest {
 
   @Test
   void itIsServedOverEachVersionWithAndWithoutACertificate() throws Exception {
-    SelfSigned files = SelfSigned.create(directory);
-    String[] flags = {"--cert-file=" + files.certificate(), "--key-file=" + files.privateKey()};
+    TlsFiles files = TlsFiles.selfSigned(directory);
+    String[] flags = files.flags("--").toArray(String[]::new);
     try (Node etcd = Node.alone(Program.underTest(), directory, flags).useClientTls().serve()) {
       converse(etcd, files, "TLSv1.2", false);
       converse(etcd, files, "TLSv1.3", false);
     }
-    String[] asking = {flags[0], flags[1], "--trusted-ca-file=" + files.certificate(), "--client-cert-auth"};
+    String[] asking = files.mutualFlags("--").toArray(String[]::new);
     try (Node etcd = Node.alone(Program.underTest(), directory, asking).useClientTls().serve()) {
       converse(etcd, files, "TLSv1.2", true);
       converse(etcd, files, "TLSv1.3", true);
     }
   }
 
-  private void converse(Node etcd, SelfSigned files, String version, boolean shown) throws Exception {
+  private void converse(Node etcd, TlsFiles files, String version, boolean shown) throws Exception {
     try (Client client =
         Client.builder()
             .endpoints(etcd.clientUrl())

@@ -8,7 +8,6 @@ import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.Watch;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Conditions;
-import dev.kvorum.rig.Host;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
 import dev.kvorum.rig.Relay;
@@ -49,15 +48,7 @@ class NearMemberTest {
   /// @return ends the fault
   private AutoCloseable inject(Fault fault, Node node) throws IOException {
     return switch (fault) {
-      case DISK_HANGS -> {
-        Process strace =
-            new ProcessBuilder(
-                    "strace", "-f", "-o", directory.resolve("syncs").toString(), "-e", "trace=fdatasync", "-e",
-                    "inject=fdatasync:delay_enter=600s", "-p", Long.toString(node.pid()))
-                .start();
-        assertThat(strace.errorReader().readLine()).contains("attached");
-        yield () -> strace.destroyForcibly().waitFor();
-      }
+      case DISK_HANGS -> node.delaySyncs("delay_enter=600s");
       case CUT_OFF -> {
         node.peerRelay().cut();
         yield node.peerRelay()::reconnect;
@@ -75,7 +66,7 @@ class NearMemberTest {
   })
   void callsAndWatchesUseTheNearMemberWhileItIsHealthy(String server, Fault fault) throws Exception {
     Program program = server.equals("etcd") ? RealPrograms.etcd() : Program.underTest();
-    try (Cluster cluster = new Cluster(directory, Conditions.NONE, List.of(), _ -> Host.LOOPBACK)) {
+    try (Cluster cluster = new Cluster(directory, Conditions.NONE)) {
       cluster.found(Collections.nCopies(3, program), Node::peerRelay);
       Node leader = cluster.nodes().get(0);
       Node other = cluster.nodes().get(1);

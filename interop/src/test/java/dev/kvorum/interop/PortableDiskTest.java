@@ -6,6 +6,7 @@ import dev.kvorum.client.Etcd;
 import dev.kvorum.client.Get;
 import dev.kvorum.client.KeyValue;
 import dev.kvorum.client.Maintenance;
+import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
@@ -145,8 +146,7 @@ class PortableDiskTest {
 
   private void assertSound() throws Exception {
     String bbolt = RealPrograms.directory().resolve("bbolt").toString();
-    Process check = new ProcessBuilder(bbolt, "check", db().toString()).start();
-    assertThat(check.getInputStream()).hasContent("OK");
+    assertThat(Commands.run(bbolt, "check", db().toString())).isEqualTo("OK\n");
   }
 
   /// `POSIX` for a `fcntl` lock, or `FLOCK`.

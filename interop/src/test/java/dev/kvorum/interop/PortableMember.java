@@ -1,9 +1,9 @@
 package dev.kvorum.interop;
 
 import dev.kvorum.embed.Kvorum;
+import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
-import java.nio.file.Path;
 import java.util.List;
 
 /// A program that runs one embedded member with etcd's flags. Its JVM has no native access, so the member uses the
@@ -15,7 +15,7 @@ final class PortableMember {
     return new Program(
         "portable",
         List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1", "-cp",
+            Commands.jdkProgram("java"), "-XX:TieredStopAtLevel=1", "-cp",
             System.getProperty("java.class.path"), PortableMember.class.getName()));
   }
 

@@ -2,11 +2,10 @@ package dev.kvorum.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.Program;
 import dev.kvorum.testing.Repository;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,16 +46,7 @@ public final class RealPrograms {
   private static Path build(String name, String... arguments) {
     String script = Repository.root().resolve("interop").resolve(name).toString();
     List<String> command = Stream.concat(Stream.of(script), Stream.of(arguments)).toList();
-    try {
-      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (process.onExit().join().exitValue() != 0) {
-        throw new IOException(script + " has failed:\n" + output);
-      }
-      return Path.of(output.lines().toList().getLast());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Path.of(Commands.run(command).lines().toList().getLast());
   }
 
   /// The archive that this build has made.

@@ -1,5 +1,7 @@
 package dev.kvorum.interop;
 
+import dev.kvorum.rig.ChildProcess;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Ports;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -8,15 +10,14 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 
 /// An HTTP/2 proxy on a loopback port, before one server. Its limits are small, so that a short test reaches them.
-final class ReverseProxy implements AutoCloseable {
+final class ReverseProxy extends ChildProcess {
   /// After this many calls, nginx and nghttpx end a connection with GOAWAY.
   static final int CALLS_PER_CONNECTION = 10;
 
   private static final int STREAMS_MAX = 8;
-  private static final long TIMEOUT_SECONDS = 60;
 
   enum Kind {
     NGINX,
@@ -25,24 +26,18 @@ final class ReverseProxy implements AutoCloseable {
   }
 
   private final int port = Ports.reserve();
-  private final Process process;
 
-  ReverseProxy(Kind kind, Path directory, int serverPort) throws IOException, InterruptedException {
+  ReverseProxy(Kind kind, Path directory, int serverPort) throws IOException {
+    super(kind.name(), directory.resolve("proxy.log"));
     List<String> command =
         switch (kind) {
           case NGINX -> nginx(directory, serverPort);
           case HAPROXY -> haproxy(directory, serverPort);
           case NGHTTPX -> nghttpx(serverPort);
         };
-    Path log = directory.resolve("proxy.log");
-    process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-    while (!isListening()) {
-      if (process.waitFor(10, TimeUnit.MILLISECONDS) || System.nanoTime() - deadline > 0) {
-        close();
-        throw new IOException(kind + " does not listen:\n" + Files.readString(log));
-      }
-    }
+    launch(command, Map.of());
+    Await.until(() -> kind + " listens:\n" + logTail(), Await.LONG, () -> hasEnded() || isListening());
+    requireNotEnded();
   }
 
   String endpoint() {
@@ -109,10 +104,5 @@ final class ReverseProxy implements AutoCloseable {
     } catch (ConnectException e) {
       return false;
     }
-  }
-
-  @Override
-  public void close() {
-    process.destroyForcibly().onExit().join();
   }
 }

@@ -2,6 +2,7 @@ package dev.kvorum.interop.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Repository;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.openqa.selenium.InvalidElementStateException;
 import org.openqa.selenium.Keys;
@@ -26,7 +26,6 @@ import org.openqa.selenium.logging.LogType;
 /// One browser tab. Controls are found by their label or text, and each action waits until it is possible.
 final class Browser implements AutoCloseable {
   private static final Path SCREENSHOTS = Repository.module("interop").resolve("target/screenshots");
-  private static final long POLL_NANOS = 40_000_000;
 
   private static final String FIND =
       """
@@ -146,20 +145,21 @@ final class Browser implements AutoCloseable {
     return driver.manage().logs().get(LogType.BROWSER).getAll().stream().map(LogEntry::getMessage).toList();
   }
 
-  /// Repeats `step` until it succeeds. After the timeout, it throws the last failure.
+  /// Repeats `step` until it succeeds.
   static void eventually(Runnable step) {
-    long deadline = System.nanoTime() + Chromium.TIMEOUT.toNanos();
-    while (true) {
-      try {
-        step.run();
-        return;
-      } catch (AssertionError | StaleElementReferenceException | InvalidElementStateException failure) {
-        if (System.nanoTime() - deadline > 0) {
-          throw failure;
-        }
-        LockSupport.parkNanos(POLL_NANOS);
-      }
-    }
+    String[] failure = {""};
+    Await.slowly(
+        () -> failure[0],
+        Chromium.TIMEOUT,
+        () -> {
+          try {
+            step.run();
+            return true;
+          } catch (AssertionError | StaleElementReferenceException | InvalidElementStateException e) {
+            failure[0] = e.toString();
+            return false;
+          }
+        });
   }
 
   @Override

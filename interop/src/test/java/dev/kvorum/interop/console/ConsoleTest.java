@@ -63,7 +63,7 @@ class ConsoleTest {
             "--backup-url=file://" + Files.createDirectory(directory.resolve("backup")),
             "--quota-file=" + Files.writeString(directory.resolve("quotas.yaml"), QUOTAS),
             "--cors=" + otherSite.origin("allowed.test"), "--host-whitelist=127.0.0.1," + Chromium.REMOTE_HOST);
-    member = follower().clientUrl();
+    member = cluster.follower().clientUrl();
     etcd = Etcd.connect(Settings.of(member).timeout(Chromium.TIMEOUT));
     etcd.keys().put("/app/config", "{\"replicas\":3,\"region\":\"north\"}");
     etcd.keys().put("/secret/config", "north");
@@ -454,7 +454,7 @@ class ConsoleTest {
   @Order(Integer.MAX_VALUE) // last, because it destroys the cluster
   void theOverviewShowsAKilledLeaderAndThenALostQuorum() throws IOException {
     Node leader = cluster.leader();
-    Node survivor = follower();
+    Node survivor = cluster.follower();
     member = asRemote(survivor.clientUrl());
     browser.open(member + "/ui");
     browser.awaitText(leader.name() + " is the leader", "May still fail 1 member", "3 of 3 voters");
@@ -540,10 +540,6 @@ class ConsoleTest {
 
   private static String asRemote(String url) {
     return url.replace("127.0.0.1", Chromium.REMOTE_HOST);
-  }
-
-  private static Node follower() {
-    return cluster.nodes().get((cluster.nodes().indexOf(cluster.leader()) + 1) % 3);
   }
 
   private static String id(Lease lease) {

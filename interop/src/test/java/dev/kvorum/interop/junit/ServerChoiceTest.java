@@ -2,17 +2,15 @@ package dev.kvorum.interop.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.interop.RealPrograms;
 import dev.kvorum.junit.EtcdMember;
 import dev.kvorum.junit.EtcdTest;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.Repository;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -35,7 +33,7 @@ class ServerChoiceTest {
   }
 
   @Test
-  void theSameTestsPassOnEtcd() throws IOException {
+  void theSameTestsPassOnEtcd() {
     assertPasses(realEtcd());
   }
 
@@ -58,7 +56,7 @@ class ServerChoiceTest {
   }
 
   @Test
-  void aFaultThatAProgramCannotHaveAbortsTheTest() throws IOException {
+  void aFaultThatAProgramCannotHaveAbortsTheTest() {
     assertThat(run(Unsupported.class, realEtcd()).getTestsAbortedCount()).isEqualTo(3);
   }
 
@@ -83,11 +81,7 @@ class ServerChoiceTest {
     return listener.getSummary();
   }
 
-  private static String realEtcd() throws IOException {
-    String script = Repository.root().resolve("interop/build-etcd").toString();
-    Process build = new ProcessBuilder(script).redirectErrorStream(true).start();
-    List<String> output = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8).lines().toList();
-    assertThat(build.onExit().join().exitValue()).as("%s", output).isZero();
-    return output.getLast() + "/etcd";
+  private static String realEtcd() {
+    return RealPrograms.etcd().executable().toString();
   }
 }

@@ -2,11 +2,11 @@ package dev.kvorum.interop.locks;
 
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.Settings;
+import dev.kvorum.interop.RealPrograms;
 import dev.kvorum.rig.ChildProcess;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.Conditions;
-import dev.kvorum.rig.Host;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
 import dev.kvorum.testing.Ports;
@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /// A cluster of processes on the loopback, with Kvorum's and etcd's `grpc-proxy` in front of it.
-public final class Deployment implements AutoCloseable {
+public final class Deployment extends Cluster {
   /// How a client reaches the cluster.
   public enum Route {
     DIRECT,
@@ -36,27 +36,24 @@ public final class Deployment implements AutoCloseable {
 
   private final Path directory;
   private final Program server;
-  private final Path realPrograms;
-  private final Cluster cluster;
   private final Map<Route, String> proxyAddresses = new EnumMap<>(Route.class);
   private final List<ChildProcess> proxies = new ArrayList<>();
   private int restores;
 
-  public Deployment(Path directory, Path server, Path realPrograms) {
+  public Deployment(Path directory, Program server) {
+    super(directory, Conditions.NONE);
     this.directory = directory;
-    this.server = new Program(server.toString(), server);
-    this.realPrograms = realPrograms;
-    this.cluster = new Cluster(directory, Conditions.NONE, List.of(), _ -> Host.LOOPBACK);
+    this.server = server;
   }
 
   public void start(int size) {
-    cluster.found(Collections.nCopies(size, server), _ -> {});
+    found(Collections.nCopies(size, server), _ -> {});
     awaitService();
   }
 
   void startProxies() {
     startProxy(Route.KVORUM_PROXY, Repository.server());
-    startProxy(Route.ETCD_PROXY, realPrograms.resolve("etcd"));
+    startProxy(Route.ETCD_PROXY, RealPrograms.directory().resolve("etcd"));
     awaitService();
   }
 
@@ -74,9 +71,7 @@ public final class Deployment implements AutoCloseable {
   }
 
   public String[] endpoints(Route route) {
-    return route == Route.DIRECT
-        ? members().stream().map(Node::clientUrl).toArray(String[]::new)
-        : new String[] {proxyAddresses.get(route)};
+    return route == Route.DIRECT ? clientUrls() : new String[] {proxyAddresses.get(route)};
   }
 
   public Etcd connect(Route route) {
@@ -85,12 +80,12 @@ public final class Deployment implements AutoCloseable {
 
   /// A client of one member.
   Etcd connectTo(int member) {
-    return Etcd.connect(Settings.of(members().get(member).clientUrl()).within(Duration.ofSeconds(30)));
+    return Etcd.connect(Settings.of(nodes().get(member).clientUrl()).within(Duration.ofSeconds(30)));
   }
 
   /// Waits until every member and both proxies serve.
   void awaitService() {
-    members().forEach(member -> awaitService(member.clientUrl()));
+    nodes().forEach(member -> awaitService(member.clientUrl()));
     proxyAddresses.values().forEach(Deployment::awaitService);
   }
 
@@ -98,10 +93,6 @@ public final class Deployment implements AutoCloseable {
     try (Etcd etcd = Etcd.connect(Settings.of(endpoint).within(START_TIMEOUT))) {
       etcd.keys().get("ready");
     }
-  }
-
-  List<Node> members() {
-    return cluster.nodes();
   }
 
   List<ChildProcess> proxies() {
@@ -127,9 +118,9 @@ public final class Deployment implements AutoCloseable {
   /// Restores with these flags of `etcdutl`. The members first serve `firstClient` alone, on other ports.
   public void restore(Path snapshot, List<String> flags, Consumer<Etcd> firstClient) {
     restoreDataDirectories(snapshot, flags);
-    members().forEach(Node::kill);
+    kill();
     List<String> moved = new ArrayList<>();
-    for (Node member : members()) {
+    for (Node member : nodes()) {
       moved.add("http://127.0.0.1:" + Ports.reserve());
       serveClientsAt(member, moved.getLast());
       member.start();
@@ -149,13 +140,12 @@ public final class Deployment implements AutoCloseable {
   /// Writes new directories while the members still run. The restored cluster has the same ID as before.
   private void restoreDataDirectories(Path snapshot, List<String> flags) {
     restores++;
-    for (Node member : members()) {
+    for (Node member : nodes()) {
       String dataFlag = "--data-dir=" + member.data() + "-" + restores;
-      List<String> words =
-          new ArrayList<>(
-              List.of(realPrograms.resolve("etcdutl").toString(), "snapshot", "restore", snapshot.toString()));
-      words.addAll(member.identityFlags());
-      words.addAll(List.of(dataFlag, "--initial-cluster=" + cluster.initialCluster()));
+      String etcdutl = RealPrograms.directory().resolve("etcdutl").toString();
+      List<String> words = new ArrayList<>(List.of(etcdutl, "snapshot", "restore", snapshot.toString()));
+      words.addAll(restoreFlags(member));
+      words.add(dataFlag);
       words.addAll(flags);
       Commands.run(words);
       member.addFlags(List.of(dataFlag));
@@ -163,14 +153,14 @@ public final class Deployment implements AutoCloseable {
   }
 
   void restartMembers() {
-    members().forEach(Node::kill);
-    members().forEach(Node::start);
+    kill();
+    nodes().forEach(Node::start);
     awaitService();
   }
 
   @Override
   public void close() {
     proxies.forEach(ChildProcess::close);
-    cluster.close();
+    super.close();
   }
 }

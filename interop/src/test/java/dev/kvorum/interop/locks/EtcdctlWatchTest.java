@@ -3,11 +3,11 @@ package dev.kvorum.interop.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.client.Etcd;
-import dev.kvorum.interop.RealPrograms;
 import dev.kvorum.interop.locks.Deployment.Route;
 import dev.kvorum.rig.ChildProcess;
 import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.Repository;
 import java.nio.file.Files;
@@ -31,7 +31,7 @@ class EtcdctlWatchTest {
   }
 
   private void watching(int members, Scenario scenario) throws Exception {
-    try (Deployment deployment = new Deployment(directory, Repository.server(), RealPrograms.directory())) {
+    try (Deployment deployment = new Deployment(directory, Program.underTest())) {
       deployment.start(members);
       String etcdctl = Repository.server().resolveSibling("etcdctl").toString();
       String endpoints = "--endpoints=" + String.join(",", deployment.endpoints(Route.DIRECT));
@@ -66,8 +66,8 @@ class EtcdctlWatchTest {
     watching(
         3,
         (deployment, etcd, watch) -> {
-          for (Node alone : deployment.members()) {
-            List<Node> others = deployment.members().stream().filter(other -> other != alone).toList();
+          for (Node alone : deployment.nodes()) {
+            List<Node> others = deployment.allExcept(alone);
             others.forEach(ChildProcess::pause);
             assertThat(watch.waitFor(8, TimeUnit.SECONDS)).as(Files.readString(output())).isFalse();
             others.forEach(ChildProcess::resume);

@@ -13,9 +13,9 @@ import dev.kvorum.interop.RealPrograms;
 import dev.kvorum.interop.locks.Deployment.Route;
 import dev.kvorum.rig.ChildProcess;
 import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.LongTier;
-import dev.kvorum.testing.Repository;
 import dev.kvorum.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,7 +66,7 @@ class LockFaultsTest {
   @CiTier
   @Test
   void holdersOnOneMemberAreTold() throws Exception {
-    try (Deployment deployment = new Deployment(directory, Repository.server(), RealPrograms.directory())) {
+    try (Deployment deployment = new Deployment(directory, Program.underTest())) {
       start(deployment, 1);
       renewalsDeletionsAndRevocations();
       restore(deployment);
@@ -76,17 +76,17 @@ class LockFaultsTest {
   @LongTier
   @Test
   void holdersInAClusterOfKvorumAreTold() throws Exception {
-    allFaults(Repository.server());
+    allFaults(Program.underTest());
   }
 
   @LongTier
   @Test
   void holdersInAClusterOfEtcdAreTold() throws Exception {
-    allFaults(RealPrograms.directory().resolve("etcd"));
+    allFaults(RealPrograms.etcd());
   }
 
-  private void allFaults(Path server) throws Exception {
-    try (Deployment deployment = new Deployment(directory, server, RealPrograms.directory())) {
+  private void allFaults(Program server) throws Exception {
+    try (Deployment deployment = new Deployment(directory, server)) {
       start(deployment, 3);
       renewalsDeletionsAndRevocations();
       for (int member = 0; member < 3; member++) {
@@ -164,7 +164,7 @@ class LockFaultsTest {
   /// Keys are deleted while a member, which may have the holder's watch or be the leader, does not answer.
   private void frozenMember(Deployment deployment, int member) throws Exception {
     List<Contest> contests = contests("frozen" + member, SHORT_TTL);
-    Node frozen = deployment.members().get(member);
+    Node frozen = deployment.nodes().get(member);
     frozen.pause();
     try (Etcd operator = deployment.connectTo((member + 1) % 3)) {
       contests.forEach(contest -> contest.deleteKey(operator));
@@ -181,9 +181,9 @@ class LockFaultsTest {
   /// The holders are told during the outage, and stay without their locks even if their leases survive it.
   private void frozenCluster(Deployment deployment) throws Exception {
     List<Contest> contests = contests("outage", SHORT_TTL);
-    deployment.members().forEach(ChildProcess::pause);
+    deployment.nodes().forEach(ChildProcess::pause);
     contests.forEach(Contest::assertTold);
-    deployment.members().forEach(ChildProcess::resume);
+    deployment.nodes().forEach(ChildProcess::resume);
     deployment.awaitService();
     for (Contest contest : contests) {
       assertThat(contest.writes(contest.holder().guard().get())).as(contest.name()).isFalse();

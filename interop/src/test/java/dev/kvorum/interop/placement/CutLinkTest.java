@@ -17,9 +17,6 @@ import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.Repository;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -42,7 +39,7 @@ class CutLinkTest {
         Cluster cluster = new Cluster(directory, Conditions.NONE, List.of(), network::host)) {
       cluster.found(Collections.nCopies(3, Program.underTest()), _ -> {});
       Node leader = cluster.leader();
-      List<Node> followers = cluster.nodes().stream().filter(node -> !node.equals(leader)).toList();
+      List<Node> followers = cluster.allExcept(leader);
       Node stranded = followers.getFirst();
       Node third = followers.getLast();
       Await.until("the follower takes a write", () -> takesWrite(stranded));
@@ -55,7 +52,7 @@ class CutLinkTest {
       System.out.printf("the cut link is masked after %.1f s%n", (System.nanoTime() - cutNanos) / 1e9);
       assertThat(cluster.leader()).isEqualTo(third);
       cluster.nodes().forEach(node -> Await.until(node + " takes a write", () -> takesWrite(node)));
-      assertThat(metrics(leader)).contains("kvorum_leader_transfers_total{reason=\"cut_link\"} 1\n");
+      assertThat(leader.get("/metrics").body()).contains("kvorum_leader_transfers_total{reason=\"cut_link\"} 1\n");
       for (Node node : cluster.nodes()) {
         Await.until("doctor finds the link at " + node, () -> doctor(node).contains("link-cut: "));
         String output = doctor(node);
@@ -79,12 +76,6 @@ class CutLinkTest {
           .hasHeader();
     } catch (StatusRuntimeException e) {
       return false;
-    }
-  }
-
-  private static String metrics(Node node) throws IOException {
-    try (InputStream page = URI.create(node.clientUrl() + "/metrics").toURL().openStream()) {
-      return new String(page.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.interop.RealPrograms;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Conditions;
-import dev.kvorum.rig.Host;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
 import dev.kvorum.testing.Await;
@@ -13,7 +12,6 @@ import dev.kvorum.testing.LongTier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +35,7 @@ class LeaderPriorityTest {
   }
 
   private Cluster newCluster() {
-    return new Cluster(directory, Conditions.NONE, List.of(), _ -> Host.LOOPBACK);
+    return new Cluster(directory, Conditions.NONE);
   }
 
   private static void preferFirst(Node node) {
@@ -48,10 +46,6 @@ class LeaderPriorityTest {
 
   private static void awaitLeader(Cluster cluster, Node node) {
     Await.until(node + " leads", () -> node.equals(cluster.leaderNow()));
-  }
-
-  private static long term(Node node) {
-    return Objects.requireNonNull(node.status()).getRaftTerm();
   }
 
   @Test
@@ -99,15 +93,15 @@ class LeaderPriorityTest {
       // An operator's choice would hold against the priority in any cluster, so the older member hands over.
       cluster.lead(cluster.nodes().getLast());
       cluster.lead(leader);
-      long term = term(leader);
+      long term = leader.requireStatus().getRaftTerm();
 
       Await.pause(TWICE_THE_WAIT.toNanos());
 
       assertThat(cluster.leader()).isEqualTo(leader);
-      assertThat(term(leader)).isEqualTo(term);
+      assertThat(leader.requireStatus().getRaftTerm()).isEqualTo(term);
       leader.stop();
       Node successor = cluster.leader();
-      assertThat(term(successor)).isEqualTo(term + 1);
+      assertThat(successor.requireStatus().getRaftTerm()).isEqualTo(term + 1);
       assertThat(successor.output()).contains("received MsgTimeoutNow from " + Long.toHexString(leader.id()));
     }
   }

@@ -2,9 +2,7 @@ package dev.kvorum.interop.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.api.etcdserverpb.MaintenanceGrpc;
 import dev.kvorum.api.etcdserverpb.MoveLeaderRequest;
-import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Conditions;
 import dev.kvorum.rig.Node;
@@ -13,7 +11,6 @@ import dev.kvorum.testing.LongTier;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,14 +33,6 @@ class LeaderTransfersTest {
     transfer(30, 300, Conditions.NONE.withRtt(40));
   }
 
-  private static MaintenanceGrpc.MaintenanceBlockingStub maintenance(Node node) {
-    return MaintenanceGrpc.newBlockingStub(node.channel()).withDeadlineAfter(30, TimeUnit.SECONDS);
-  }
-
-  private static long term(Node node) {
-    return maintenance(node).status(StatusRequest.getDefaultInstance()).getRaftTerm();
-  }
-
   private void transfer(int times, int putsPerSecond, Conditions conditions) {
     List<Program> programs = Collections.nCopies(3, Program.underTest());
     try (Cluster cluster = Cluster.start(directory, conditions, programs);
@@ -55,18 +44,18 @@ class LeaderTransfersTest {
       Node leader = cluster.leader();
       long firstPut = load.puts();
       long begunNanos = System.nanoTime();
-      long firstTerm = term(leader);
+      long firstTerm = leader.requireStatus().getRaftTerm();
       for (int i = 0; i < times; i++) {
         load.awaitPuts(putsPerSecond / 5);
         Node next = nodes.get((nodes.indexOf(leader) + 1 + i / 3 % 2) % 3); // in both directions
-        var _ = maintenance(leader).moveLeader(MoveLeaderRequest.newBuilder().setTargetID(next.id()).build());
+        var _ = leader.maintenance().moveLeader(MoveLeaderRequest.newBuilder().setTargetID(next.id()).build());
         leader = next;
       }
       double rate = (load.puts() - firstPut) * 1e9 / (System.nanoTime() - begunNanos);
       System.out.printf("%d transfers under %.0f puts a second%n", times, rate);
       load.verify();
       assertThat(cluster.leader()).isEqualTo(leader);
-      assertThat(term(leader)).isEqualTo(firstTerm + times);
+      assertThat(leader.requireStatus().getRaftTerm()).isEqualTo(firstTerm + times);
       assertThat(rate).as("puts a second").isGreaterThan(0.95 * putsPerSecond);
     }
   }

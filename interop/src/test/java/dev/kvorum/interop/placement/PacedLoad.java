@@ -43,10 +43,7 @@ final class PacedLoad implements AutoCloseable {
 
   PacedLoad(List<Node> nodes, int putsPerSecond) {
     this.nodes = nodes;
-    var granted =
-        LeaseGrpc.newBlockingStub(nodes.getFirst().channel())
-            .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)
-            .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build());
+    var granted = nodes.getFirst().leases().leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build());
     this.lease = granted.getID();
     this.firstRevision = granted.getHeader().getRevision();
     this.sender = Thread.ofPlatform().name("load").start(() -> send(TimeUnit.SECONDS.toNanos(1) / putsPerSecond));
@@ -159,8 +156,7 @@ final class PacedLoad implements AutoCloseable {
             .setCountOnly(true)
             .build();
     for (Node node : nodes) {
-      RangeResponse range =
-          KVGrpc.newBlockingStub(node.channel()).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS).range(all);
+      RangeResponse range = node.keys().range(all);
       assertThat(range.getCount()).as("keys at %s", node).isEqualTo(puts.get());
       assertThat(range.getHeader().getRevision() - firstRevision).as("revisions at %s", node).isEqualTo(puts.get());
     }

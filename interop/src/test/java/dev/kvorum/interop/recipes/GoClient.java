@@ -3,6 +3,7 @@ package dev.kvorum.interop.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.interop.RealPrograms;
+import dev.kvorum.testing.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ final class GoClient implements AutoCloseable {
   }
 
   String nextLine() throws InterruptedException {
-    return Objects.requireNonNull(lines.poll(Polling.TIMEOUT.toSeconds(), TimeUnit.SECONDS), "no answer from Go");
+    return Objects.requireNonNull(lines.poll(Await.LONG.toSeconds(), TimeUnit.SECONDS), "no answer from Go");
   }
 
   @Override

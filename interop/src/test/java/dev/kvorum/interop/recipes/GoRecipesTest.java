@@ -18,6 +18,7 @@ import dev.kvorum.recipes.ServiceDiscovery;
 import dev.kvorum.recipes.ServiceInstance;
 import dev.kvorum.recipes.ServiceRegistration;
 import dev.kvorum.recipes.WorkQueue;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.Tier;
 import io.grpc.Grpc;
@@ -102,7 +103,7 @@ class GoRecipesTest {
   }
 
   private void awaitKeyCount(String prefix, long count) throws Exception {
-    Polling.awaitValue(count, () -> etcd.keys().get(KeyRange.prefix(prefix)).count());
+    Await.equal(count, () -> etcd.keys().get(KeyRange.prefix(prefix)).count());
   }
 
   @ParameterizedTest
@@ -176,11 +177,11 @@ class GoRecipesTest {
     go.run("campaign election go");
     try (LeaderSelector selector = LeaderSelector.start(etcd, "election", "java")) {
       awaitKeyCount("election/", 2);
-      Polling.awaitValue(Optional.of("go"), selector::leader);
+      Await.equal(Optional.of("go"), selector::leader);
       assertThat(selector.isLeader()).isFalse();
 
       go.run("unlock");
-      Polling.awaitValue(true, selector::isLeader);
+      Await.equal(true, selector::isLeader);
       assertThat(go.send("leader election")).isEqualTo("java");
       assertThat(go.send("campaign election go")).isEqualTo("waiting");
     }
@@ -197,7 +198,7 @@ class GoRecipesTest {
     assertThat(go.nextLine()).isEqualTo("ok");
 
     go.run("hold barrier");
-    Future<Boolean> waiter = threads.submit(() -> barrier.await(Polling.TIMEOUT));
+    Future<Boolean> waiter = threads.submit(() -> barrier.await(Await.LONG));
     assertThat(barrier.hold()).isFalse();
     assertThat(barrier.await(Duration.ZERO)).isFalse();
     go.run("release barrier");
@@ -259,8 +260,8 @@ class GoRecipesTest {
   }
 
   private void awaitAnswers(ManagedChannel channel, String target, String... expected) throws Exception {
-    Polling.awaitValue(Set.of(expected), () -> distinctAnswers(() -> IdentityServer.call(channel)));
-    Polling.awaitValue(Set.of(expected), () -> distinctAnswers(() -> go.send("call " + target)));
+    Await.equal(Set.of(expected), () -> distinctAnswers(() -> IdentityServer.call(channel)));
+    Await.equal(Set.of(expected), () -> distinctAnswers(() -> go.send("call " + target)));
   }
 
   private static Set<String> distinctAnswers(Callable<String> call) throws Exception {
@@ -275,9 +276,9 @@ class GoRecipesTest {
   void goReadsJavaMetadata() throws Exception {
     ServiceInstance instance = new ServiceInstance("java", "127.0.0.1:1", Map.of("note", "\"é😀\"\n\\", "zone", "a"));
     try (ServiceRegistration registration = ServiceRegistration.register(etcd, "orders", instance)) {
-      Polling.awaitValue("{\"note\":\"\\\"é😀\\\"\\n\\\\\",\"zone\":\"a\"}", () -> go.send("metadata orders java"));
+      Await.equal("{\"note\":\"\\\"é😀\\\"\\n\\\\\",\"zone\":\"a\"}", () -> go.send("metadata orders java"));
       registration.updateMetadata(Map.of("zone", "b"));
-      Polling.awaitValue("{\"zone\":\"b\"}", () -> go.send("metadata orders java"));
+      Await.equal("{\"zone\":\"b\"}", () -> go.send("metadata orders java"));
     }
   }
 

@@ -17,6 +17,7 @@ import dev.kvorum.recipes.PrefixCache;
 import dev.kvorum.recipes.ServiceDiscovery;
 import dev.kvorum.recipes.ServiceInstance;
 import dev.kvorum.recipes.ServiceRegistration;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.LongTier;
 import java.nio.file.Path;
@@ -87,8 +88,8 @@ class RestoreTest {
       try (ServiceRegistration late = ServiceRegistration.register(etcd, "orders", instance("late", "1"));
           LeaderSelector lateLeader = LeaderSelector.start(etcd, "late", "value")) {
         List<ServiceInstance> instances = List.of(instance("early", "2"), instance("late", "1"));
-        Polling.awaitValue(instances, discovery::instances);
-        Polling.awaitValue("lost", config::get);
+        Await.equal(instances, discovery::instances);
+        Await.equal("lost", config::get);
         awaitCache();
         awaitGuardedWrite(etcd, lateLeader);
         HeldLock lostLeadership = lateLeader.leadership().orElseThrow();
@@ -98,18 +99,18 @@ class RestoreTest {
         deployment.restore(snapshot, flags, restored -> writeOtherHistory(restored, oldRevision));
 
         awaitCache();
-        Polling.awaitValue("restored", config::get);
-        Polling.awaitValue(instances, () -> storedInstances(etcd));
-        Polling.awaitValue(instances, discovery::instances);
-        Polling.awaitValue(true, () -> early.isRegistered() && late.isRegistered());
+        Await.equal("restored", config::get);
+        Await.equal(instances, () -> storedInstances(etcd));
+        Await.equal(instances, discovery::instances);
+        Await.equal(true, () -> early.isRegistered() && late.isRegistered());
         awaitGuardedWrite(etcd, earlyLeader);
         awaitGuardedWrite(etcd, lateLeader);
-        assertThat(lostLeadership.lost()).succeedsWithin(Polling.TIMEOUT);
+        assertThat(lostLeadership.lost()).succeedsWithin(Await.LONG);
         assertThat(writes(etcd, lostGuard)).isFalse();
 
         write(etcd, "data/390", "followed");
         awaitCache();
-        Polling.awaitValue("followed", config::get);
+        Await.equal("followed", config::get);
       }
     }
   }
@@ -135,7 +136,7 @@ class RestoreTest {
 
   /// Waits for the store's last state, and fails at the first state that the store never had.
   private void awaitCache() throws Exception {
-    Polling.awaitValue(
+    Await.equal(
         true,
         () -> {
           List<Integer> seen = cacheStates.stream().map(storeStates::indexOf).toList();
@@ -155,7 +156,7 @@ class RestoreTest {
   }
 
   private static void awaitGuardedWrite(Etcd etcd, LeaderSelector selector) throws Exception {
-    Polling.awaitValue(true, () -> selector.leadership().filter(held -> writes(etcd, held.guard())).isPresent());
+    Await.equal(true, () -> selector.leadership().filter(held -> writes(etcd, held.guard())).isPresent());
   }
 
   private static boolean writes(Etcd etcd, Condition guard) {

@@ -2,7 +2,7 @@ package dev.kvorum.interop.recipes;
 
 import dev.kvorum.interop.RealPrograms;
 import dev.kvorum.interop.locks.Deployment;
-import dev.kvorum.testing.Repository;
+import dev.kvorum.rig.Program;
 import java.nio.file.Path;
 
 /// The servers that the recipes must work with.
@@ -11,7 +11,6 @@ enum ServerProgram {
   ETCD;
 
   Deployment deployment(Path directory) {
-    Path real = RealPrograms.directory();
-    return new Deployment(directory, this == KVORUM ? Repository.server() : real.resolve("etcd"), real);
+    return new Deployment(directory, this == KVORUM ? Program.underTest() : RealPrograms.etcd());
   }
 }

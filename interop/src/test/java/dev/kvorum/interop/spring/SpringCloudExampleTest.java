@@ -13,7 +13,6 @@ import dev.kvorum.interop.spring.ExampleService.Run;
 import dev.kvorum.interop.spring.SteadyCalls.Answer;
 import dev.kvorum.recipes.ServiceRegistration;
 import dev.kvorum.rig.Cluster;
-import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
 import dev.kvorum.testing.Await;
 import dev.kvorum.testing.LongTier;
@@ -29,7 +28,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -69,7 +67,7 @@ class SpringCloudExampleTest {
     ExampleService.build(boot.equals("3.5"));
     Program program = server.equals("etcd") ? RealPrograms.etcd() : Program.underTest();
     try (Cluster cluster = Cluster.start(directory, Collections.nCopies(3, program));
-        Etcd etcd = Etcd.connect(endpoints(cluster))) {
+        Etcd etcd = Etcd.connect(cluster.clientUrls())) {
       ExampleService shop = start("shop", cluster);
       Stream.generate(() -> start("prices", cluster)).limit(3).toList().forEach(ExampleService::port);
       URI offer = URI.create("http://127.0.0.1:" + shop.port() + "/offer");
@@ -100,12 +98,9 @@ class SpringCloudExampleTest {
     }
   }
 
-  private static String endpoints(Cluster cluster) {
-    return cluster.nodes().stream().map(Node::clientUrl).collect(Collectors.joining(","));
-  }
-
   private ExampleService start(String service, Cluster cluster) {
-    started.add(new ExampleService(service, service + "-" + started.size(), directory, endpoints(cluster)));
+    String endpoints = String.join(",", cluster.clientUrls());
+    started.add(new ExampleService(service, service + "-" + started.size(), directory, endpoints));
     return started.getLast();
   }
 

@@ -2,20 +2,17 @@ package dev.kvorum.interop.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import dev.kvorum.api.etcdserverpb.KVGrpc;
 import dev.kvorum.api.etcdserverpb.Member;
 import dev.kvorum.api.etcdserverpb.MemberListRequest;
-import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.interop.RealPrograms;
-import dev.kvorum.interop.SelfSigned;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Conditions;
-import dev.kvorum.rig.Host;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
+import dev.kvorum.rig.TlsFiles;
 import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Ports;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,28 +26,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Three voters and a read replica with TLS, users, and a setting for each feature that only Kvorum has.
-final class AllFeaturesCluster implements AutoCloseable {
+final class AllFeaturesCluster extends Cluster {
   /// It may hold one key.
   static final String LIMITED_PREFIX = "limited/";
 
   static final int QUOTA_BYTES = 8 << 20;
 
-  /// What a member logs when it has got the leader's database.
-  static final String SNAPSHOT_APPLIED = "\"applied snapshot\"";
-
-  private static final long POLL_NANOS = 250_000_000;
-
   private final Path directory;
-  private final Cluster cluster;
-  private final SelfSigned certificate;
+  private final TlsFiles certificate;
   private final FaultyFileStore store;
   private final List<Node> voters;
   private final Map<Node, HealingReports> reports = new HashMap<>();
 
-  AllFeaturesCluster(Path directory) throws Exception {
+  AllFeaturesCluster(Path directory) throws IOException {
+    super(directory, Conditions.NONE);
     this.directory = directory;
-    cluster = new Cluster(directory, Conditions.NONE, List.of(), _ -> Host.LOOPBACK);
-    certificate = SelfSigned.create(directory);
+    certificate = TlsFiles.selfSigned(directory);
     store = FaultyFileStore.create(directory.resolve("backup"));
     Files.writeString(directory.resolve("quotas.yaml"), "quotas: [{prefix: " + LIMITED_PREFIX + ", keys: 1}]\n");
     Files.writeString(directory.resolve("jwt.key"), "0123456789abcdef".repeat(4));
@@ -58,14 +49,10 @@ final class AllFeaturesCluster implements AutoCloseable {
   }
 
   private Node next() {
-    Node node = cluster.next(Program.underTest()).useClientTls();
+    Node node = next(Program.underTest()).useClientTls();
     node.usePeerTls();
     reports.put(node, new HealingReports(node, Ports.reserve()));
     return node;
-  }
-
-  Cluster cluster() {
-    return cluster;
   }
 
   FaultyFileStore store() {
@@ -84,13 +71,10 @@ final class AllFeaturesCluster implements AutoCloseable {
   /// The flags for this build.
   private List<String> flags(Node node) {
     List<String> flags = new ArrayList<>(reports(node).flags());
-    for (String port : List.of("--", "--peer-")) {
-      flags.add(port + "cert-file=" + certificate.certificate());
-      flags.add(port + "key-file=" + certificate.privateKey());
-    }
+    flags.addAll(certificate.flags("--"));
+    flags.addAll(certificate.mutualFlags("--peer-"));
     flags.addAll(
         List.of(
-            "--peer-client-cert-auth", "--peer-trusted-ca-file=" + certificate.certificate(),
             "--auth-token=jwt,sign-method=HS256,ttl=1h,priv-key=" + directory.resolve("jwt.key"), "--bcrypt-cost=4",
             "--initial-cluster=" + Cluster.initialCluster(voters), "--initial-cluster-state=auto",
             "--experimental-max-learners=2", "--snapshot-count=100", "--snapshot-catchup-entries=20",
@@ -109,8 +93,8 @@ final class AllFeaturesCluster implements AutoCloseable {
   /// Starts the voters, and logs their channels in. These tokens have to stay valid with every program.
   ///
   /// @param change turns the flags for this build into those for `program`
-  void found(Program program, UnaryOperator<List<String>> change) {
-    cluster.nodes().addAll(voters);
+  void foundVoters(Program program, UnaryOperator<List<String>> change) {
+    nodes().addAll(voters);
     startVoters(program, change);
     etcdctl("user add root:" + Logins.PASSWORD);
     etcdctl("auth enable");
@@ -128,27 +112,22 @@ final class AllFeaturesCluster implements AutoCloseable {
     start(replica, Program.underTest(), flags -> flags);
     Logins.awaitRoot(replica);
     replica.awaitReady();
-    cluster.nodes().add(replica);
+    nodes().add(replica);
     return replica;
   }
 
   /// Empties all members, and waits until they have restored their backup, after its three minutes of silence.
   void loseAllVolumes() {
-    HealingCluster.restartEmpty(cluster.nodes());
-    Await.until(
-        "the backup is restored",
-        Duration.ofMinutes(5),
-        () -> {
-          Await.pause(POLL_NANOS);
-          return reports(voters.getFirst()).count("restored") > 0;
-        });
-    cluster.nodes().forEach(this::awaitReady);
-    cluster.nodes().forEach(Logins::awaitRoot);
-    cluster.nodes().forEach(Node::awaitReady);
+    HealingCluster.restartEmpty(nodes());
+    Await.slowly(
+        () -> "the backup is restored", Duration.ofMinutes(5), () -> reports(voters.getFirst()).count("restored") > 0);
+    nodes().forEach(this::awaitReady);
+    nodes().forEach(Logins::awaitRoot);
+    nodes().forEach(Node::awaitReady);
   }
 
   void removeReplica(Node replica) {
-    cluster.nodes().remove(replica);
+    nodes().remove(replica);
     etcdctl("member remove " + Long.toHexString(replica.id()));
     replica.close();
   }
@@ -166,11 +145,10 @@ final class AllFeaturesCluster implements AutoCloseable {
   }
 
   private void awaitReady(Node node) {
-    Await.until(
-        node + " is ready",
+    Await.slowly(
+        () -> node + " is ready",
         Await.LONG.multipliedBy(2),
         () -> {
-          Await.pause(POLL_NANOS);
           node.requireNotEnded();
           return reports(node).get("/readyz").status() == 200;
         });
@@ -179,11 +157,10 @@ final class AllFeaturesCluster implements AutoCloseable {
   /// Waits until the backup has a snapshot, and all that the leader has applied by now, unless etcd leads.
   void awaitBackup() {
     long begunNanos = System.nanoTime();
-    Await.until(
+    Await.slowly(
         "the leader has shipped its log",
         () -> {
-          Await.pause(POLL_NANOS);
-          Node node = cluster.leader();
+          Node node = leader();
           if (node.program().equals(RealPrograms.etcd())) {
             return true;
           }
@@ -194,15 +171,10 @@ final class AllFeaturesCluster implements AutoCloseable {
         });
   }
 
-  long revision() {
-    RangeRequest any = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("any")).build();
-    return KVGrpc.newBlockingStub(Logins.withDeadline(cluster.leader().channel())).range(any).getHeader().getRevision();
-  }
-
   /// Whether each member is a learner, by its ID.
   Map<Long, Boolean> membership() {
     MemberListRequest request = MemberListRequest.newBuilder().setLinearizable(true).build();
-    return Cluster.operator(cluster.leader()).memberList(request).getMembersList().stream()
+    return Cluster.operator(leader()).memberList(request).getMembersList().stream()
         .collect(Collectors.toMap(Member::getID, Member::getIsLearner));
   }
 
@@ -219,13 +191,10 @@ final class AllFeaturesCluster implements AutoCloseable {
   DoctorRun doctor() {
     String ignored =
         "slow-disk,client-delayed,member-behind,timeouts-short,no-recent-backup,frequent-elections,prefix-quota-near";
-    DoctorRun run = DoctorRun.of(directory, endpoints(), credentials() + " --ignore=" + ignored);
-    assertThat(run.output()).contains("Members up: %1$d of %1$d.".formatted(cluster.nodes().size()));
+    String endpoints = voters.stream().map(Node::clientUrl).collect(Collectors.joining(","));
+    DoctorRun run = DoctorRun.of(directory, endpoints, credentials() + " --ignore=" + ignored);
+    assertThat(run.output()).contains("Members up: %1$d of %1$d.".formatted(nodes().size()));
     return run;
-  }
-
-  private String endpoints() {
-    return voters.stream().map(Node::clientUrl).collect(Collectors.joining(","));
   }
 
   private String credentials() {

@@ -49,16 +49,17 @@ class ArchiveSmokeTest {
     List<String> command = new ArrayList<>(List.of(directory.resolve("bin/etcdctl").toString()));
     command.addAll(List.of("--endpoints=" + member.clientUrl(), "--dial-timeout=30s", "--command-timeout=30s"));
     command.addAll(List.of(words));
-    long deadline = System.nanoTime() + Await.LONG.toNanos();
-    while (true) {
-      try {
-        return Commands.run(command);
-      } catch (IllegalStateException e) {
-        boolean isElection = String.valueOf(e.getMessage()).matches("(?s).*etcdserver: .*(leader|timed out).*");
-        if (!isElection || System.nanoTime() > deadline) {
-          throw e;
-        }
-      }
-    }
+    return Await.value(
+        String.join(" ", command) + " succeeds",
+        () -> {
+          try {
+            return Commands.run(command);
+          } catch (IllegalStateException e) {
+            if (String.valueOf(e.getMessage()).matches("(?s).*etcdserver: .*(leader|timed out).*")) {
+              return null;
+            }
+            throw e;
+          }
+        });
   }
 }

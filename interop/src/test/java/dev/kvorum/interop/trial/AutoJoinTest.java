@@ -3,9 +3,10 @@ package dev.kvorum.interop.trial;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.kvorum.interop.SelfSigned;
+import dev.kvorum.rig.Http;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
+import dev.kvorum.rig.TlsFiles;
 import dev.kvorum.testing.Await;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.LongTier;
@@ -35,7 +36,7 @@ class AutoJoinTest {
   @Test
   void aClusterWithUsersAndPeerCertificatesGrowsAndReplacesALostVolume() throws Exception {
     try (HealingCluster healing = new HealingCluster(directory, SERVER, "--bcrypt-cost=4")) {
-      healing.requirePeerCertificate(SelfSigned.create(directory));
+      healing.requirePeerCertificate(TlsFiles.selfSigned(directory));
       Node founder = healing.growTo(1).getFirst();
       Etcdctl.run(founder, "put amount 1000");
       Etcdctl.run(founder, "user add root:secret");
@@ -48,11 +49,11 @@ class AutoJoinTest {
       // The founder's --initial-cluster lists no other member.
       long oldId = founder.id();
       founder.kill();
-      HealingCluster.deleteData(founder);
+      founder.deleteData();
       founder.start();
       healing.awaitReplaced(founder, oldId);
 
-      assertThat(Verdict.equalHashes(healing.cluster(), 2)).hasSameSizeAs(nodes);
+      assertThat(healing.requireEqualHashes(2)).hasSameSizeAs(nodes);
       for (Node node : nodes) {
         assertThat(Etcdctl.run(node, "--user=root:secret get amount")).isEqualTo("amount\n1000");
         assertThatThrownBy(() -> Etcdctl.run(node, "get amount")).hasMessageContaining("user name is empty");
@@ -64,12 +65,12 @@ class AutoJoinTest {
   @Test
   void aFounderWaitsWhileCallersAreStuckInTheirHandshakes() throws Exception {
     try (HealingCluster healing = new HealingCluster(directory, SERVER)) {
-      healing.requirePeerCertificate(SelfSigned.create(directory));
+      healing.requirePeerCertificate(TlsFiles.selfSigned(directory));
       Node founder = healing.growTo(1).getFirst();
       URI peerUrl = URI.create(founder.peerUrl());
       long oldId = founder.id();
       founder.kill();
-      HealingCluster.deleteData(founder);
+      founder.deleteData();
       founder.start();
 
       AtomicInteger calls = new AtomicInteger();
@@ -101,7 +102,7 @@ class AutoJoinTest {
       survivor.pause();
       wiped.forEach(Node::kill);
       for (Node node : wiped) {
-        HealingCluster.deleteData(node);
+        node.deleteData();
         healing.reports(node).clear();
         node.start();
       }
@@ -121,7 +122,7 @@ class AutoJoinTest {
     while (System.nanoTime() - begunNanos < FOUNDING_NANOS) {
       for (Node node : wiped) {
         HealingReports reports = healing.reports(node);
-        HealingReports.Response readiness = reports.get("/readyz");
+        Http.Response readiness = reports.get("/readyz");
         assertThat(readiness.status()).isEqualTo(503);
         assertThat(readiness.body()).contains(why);
         assertThat(reports.get("/livez").status()).isEqualTo(200);

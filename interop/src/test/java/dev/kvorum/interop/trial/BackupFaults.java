@@ -1,19 +1,17 @@
 package dev.kvorum.interop.trial;
 
 import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Http;
 import dev.kvorum.rig.Node;
 import dev.kvorum.testing.Await;
 import io.grpc.StatusRuntimeException;
-import java.net.URI;
 import java.util.SplittableRandom;
-import java.util.function.BooleanSupplier;
 
 /// Outages of the store and leader kills, in a cluster under load. Each fault ends when the backup has caught up.
 record BackupFaults(Cluster cluster, FaultyStore store, SampledLoad load) {
   static final int BUFFER_BYTES = 2 << 20;
 
   private static final int LARGE_VALUE_BYTES = 256 << 10;
-  private static final long POLL_NANOS = 100_000_000;
 
   /// The only revisions that the backup may lack are between these two.
   record Outage(long shippedBefore, long shippedAfter) {}
@@ -78,7 +76,7 @@ record BackupFaults(Cluster cluster, FaultyStore store, SampledLoad load) {
 
   private void awaitFailure() {
     double before = failures();
-    await("a member counts a failure of the store", () -> failures() > before);
+    Await.slowly("a member counts a failure of the store", () -> failures() > before);
     load.awaitSamples(2);
   }
 
@@ -93,7 +91,7 @@ record BackupFaults(Cluster cluster, FaultyStore store, SampledLoad load) {
   /// Waits until the leader's lag says that the moment of this call can be restored.
   static void awaitShipped(Cluster cluster) {
     long begunNanos = System.nanoTime();
-    await(
+    Await.slowly(
         "the backup catches up",
         () -> (System.nanoTime() - begunNanos) / 1e9 > metric(cluster.leader(), "kvorum_backup_lag_seconds"));
   }
@@ -101,19 +99,11 @@ record BackupFaults(Cluster cluster, FaultyStore store, SampledLoad load) {
   /// Waits for a snapshot that was taken after this call.
   static void awaitSnapshot(Cluster cluster) {
     double now = System.currentTimeMillis() / 1e3;
-    await("a snapshot is saved", () -> metric(cluster.leader(), "kvorum_backup_last_snapshot_timestamp_seconds") > now);
-  }
-
-  private static void await(String what, BooleanSupplier condition) {
-    Await.until(
-        what,
-        () -> {
-          Await.pause(POLL_NANOS);
-          return condition.getAsBoolean();
-        });
+    Await.slowly(
+        "a snapshot is saved", () -> metric(cluster.leader(), "kvorum_backup_last_snapshot_timestamp_seconds") > now);
   }
 
   private static double metric(Node node, String series) {
-    return new HealingReports(node, URI.create(node.clientUrl()).getPort()).metric(series);
+    return Http.metric(node.clientUrl(), series);
   }
 }

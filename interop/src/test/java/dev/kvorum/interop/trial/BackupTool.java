@@ -41,13 +41,7 @@ record BackupTool(Path etcdutl, FaultyStore store) {
 
   /// Restores the latest moment with the default bump.
   void restoreLatest(Node node, Cluster cluster) {
-    run(
-        "restore",
-        List.of(
-            "--name=" + node.name(),
-            "--data-dir=" + node.data(),
-            "--initial-cluster=" + cluster.initialCluster(),
-            "--initial-advertise-peer-urls=" + node.peerUrl()));
+    run("restore", cluster.restoreFlags(node));
   }
 
   private String run(String command, List<String> flags) {

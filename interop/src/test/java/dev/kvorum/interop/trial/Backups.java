@@ -5,10 +5,8 @@ import dev.kvorum.api.etcdserverpb.AuthGrpc;
 import dev.kvorum.api.etcdserverpb.AuthUserAddRequest;
 import dev.kvorum.api.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.kvorum.rig.Cluster;
-import dev.kvorum.rig.Node;
 import dev.kvorum.sim.Finding;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,23 +28,16 @@ record Backups(StoreFactory stores) implements Trial {
   private record Observed(List<ServedState> samples, BackupFaults.Outage outage, int kills) {}
 
   @Override
-  public String run(Stage stage) {
+  public String run(Stage stage) throws IOException, InterruptedException {
     var _ = stage.tool("etcd"); // fails early without --tools
-    if (stage.members() < 3) {
-      throw new IllegalArgumentException("this trial needs at least three members");
-    }
+    stage.requireThreeMembers();
     try (FaultyStore store = stores.create(stage.directory().resolve("store"));
         Cluster cluster = stage.cluster(flags(stage, store), _ -> store.host())) {
       cluster.found(stage.programs(), _ -> {});
       enableAuth(cluster);
       Observed observed = injectFaults(stage, cluster, store);
-      cluster.nodes().forEach(Node::kill);
+      cluster.kill();
       return check(stage, cluster, store, observed);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
     }
   }
 

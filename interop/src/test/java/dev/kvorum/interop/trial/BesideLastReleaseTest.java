@@ -27,10 +27,10 @@ class BesideLastReleaseTest {
     Program release = RealPrograms.lastRelease();
     try (HealingCluster healing = new HealingCluster(directory, release)) {
       List<Node> nodes = healing.growTo(3);
-      try (Load load = Load.begin(healing.cluster(), new SplittableRandom(seed), LEASE_SECONDS)) {
+      try (Load load = Load.begin(healing, new SplittableRandom(seed), LEASE_SECONDS)) {
         for (Program next : List.of(SERVER, release)) {
           for (Node node : nodes) {
-            healing.cluster().lead(node);
+            healing.lead(node);
             load.awaitWrites(WRITES);
             restartAs(healing, node, next);
           }
@@ -45,9 +45,9 @@ class BesideLastReleaseTest {
     try (HealingCluster healing = new HealingCluster(directory, RealPrograms.lastRelease())) {
       List<Node> pair = healing.growTo(3).subList(0, 2);
       restartAs(healing, pair.getFirst(), SERVER);
-      try (Load load = Load.begin(healing.cluster(), new SplittableRandom(seed), LEASE_SECONDS)) {
+      try (Load load = Load.begin(healing, new SplittableRandom(seed), LEASE_SECONDS)) {
         for (List<Node> roles : List.of(pair, pair.reversed())) {
-          healing.cluster().lead(roles.getFirst());
+          healing.lead(roles.getFirst());
           load.awaitWrites(WRITES);
           Node wiped = roles.getLast();
           long oldId = wiped.id();
@@ -60,9 +60,7 @@ class BesideLastReleaseTest {
   }
 
   private static void restartAs(HealingCluster healing, Node node, Program program) {
-    node.stop();
-    node.exchange(program);
-    node.start();
+    node.restartAs(program);
     healing.awaitHealthy();
   }
 }

@@ -16,20 +16,14 @@ import dev.kvorum.client.Watch;
 import dev.kvorum.client.WatchRequest;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.rig.Cluster;
-import dev.kvorum.rig.Node;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.client.Watching;
 import dev.kvorum.testing.Await;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 
 /// Users of one `dev.kvorum.client`: some read and write a few keys that they share, some hold leases, one watches
 /// everything. None of them knows of members, or does anything about their troubles.
@@ -41,21 +35,20 @@ final class ClientLoad implements AutoCloseable {
   private static final long PAUSE_NANOS = 40_000_000;
   private static final Bytes ALL = Bytes.wrap(new byte[] {0});
 
+  private final Cluster cluster;
   private final Etcd etcd;
   private final ClientHistory history = new ClientHistory();
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-  private final List<Future<?>> users = new ArrayList<>();
+  private final ClientThreads users = new ClientThreads();
+  private final ClientThreads watcher = new ClientThreads();
   private final Map<String, Lease> leases = new HashMap<>();
   private final Watching watching = new Watching("client", ALL, ALL, false, false, false, false, 2);
   private final Map<String, Integer> written = new HashMap<>();
-  private final Future<?> watcher;
-  private volatile boolean asking = true;
-  private volatile boolean isWatching = true;
   private volatile long seen = 1;
 
   /// @param ttl of the leases
-  ClientLoad(List<Node> nodes, SplittableRandom random, Duration ttl) {
-    this.etcd = Etcd.connect(nodes.stream().map(Node::clientUrl).toArray(String[]::new));
+  ClientLoad(Cluster cluster, SplittableRandom random, Duration ttl) {
+    this.cluster = cluster;
+    this.etcd = Etcd.connect(cluster.clientUrls());
     for (int i = 0; i < LEASES; i++) {
       Lease lease = etcd.leases().keep(ttl);
       String key = "lease/" + i;
@@ -65,57 +58,52 @@ final class ClientLoad implements AutoCloseable {
       }
       leases.put(key, lease);
     }
-    this.watcher = threads.submit(this::watch);
+    Watching.Stream stream = new Watching.Stream("client", 2);
+    stream.responses().add(WatchResponse.newBuilder().setHeader(header(1)).setCreated(true).build());
+    watching.streams().add(stream);
+    Watch watch = etcd.watch(WatchRequest.of(KeyRange.all()).fromRevision(2));
+    watcher.repeatStrictly("watch", () -> receive(watch, stream));
     for (int i = 0; i < USERS; i++) {
       int user = i;
       SplittableRandom own = random.split();
-      users.add(threads.submit(() -> use(user, own)));
+      Map<String, Long> revisions = new HashMap<>();
+      users.repeatStrictly("requests", () -> use(user, own, revisions));
     }
   }
 
-  private void use(int user, SplittableRandom random) {
-    Map<String, Long> revisions = new HashMap<>();
-    while (asking) {
-      String key = "k%02d".formatted(random.nextInt(KEYS));
-      Keys keys = etcd.keys().within(Duration.ofMillis(500L << random.nextInt(4)));
-      switch (random.nextInt(10)) {
-        case 0, 1, 2 -> history.put(user, keys, key, 0);
-        case 3, 4 -> {
-          TxnResult result = history.compareAndPut(user, keys, key, revisions.getOrDefault(key, 0L));
-          if (result != null) {
-            revisions.put(key, result.succeeded() ? result.revision() : revision(result.got(0)));
-          }
-        }
-        case 5 -> history.delete(user, keys, key);
-        default -> {
-          GetResult result = history.get(user, keys, key);
-          if (result != null) {
-            revisions.put(key, revision(result));
-          }
+  /// @param revisions at which the user has last seen each key
+  private void use(int user, SplittableRandom random, Map<String, Long> revisions) {
+    String key = "k%02d".formatted(random.nextInt(KEYS));
+    Keys keys = etcd.keys().within(Duration.ofMillis(500L << random.nextInt(4)));
+    switch (random.nextInt(10)) {
+      case 0, 1, 2 -> history.put(user, keys, key, 0);
+      case 3, 4 -> {
+        TxnResult result = history.compareAndPut(user, keys, key, revisions.getOrDefault(key, 0L));
+        if (result != null) {
+          revisions.put(key, result.succeeded() ? result.revision() : revision(result.got(0)));
         }
       }
-      Await.pause(random.nextLong(2 * PAUSE_NANOS));
+      case 5 -> history.delete(user, keys, key);
+      default -> {
+        GetResult result = history.get(user, keys, key);
+        if (result != null) {
+          revisions.put(key, revision(result));
+        }
+      }
     }
+    Await.pause(random.nextLong(2 * PAUSE_NANOS));
   }
 
   private static long revision(GetResult result) {
     return result.first().map(KeyValue::modRevision).orElse(0L);
   }
 
-  private Void watch() throws InterruptedException {
-    Watching.Stream stream = new Watching.Stream("client", 2);
-    stream.responses().add(WatchResponse.newBuilder().setHeader(header(1)).setCreated(true).build());
-    watching.streams().add(stream);
-    try (Watch watch = etcd.watch(WatchRequest.of(KeyRange.all()).fromRevision(2))) {
-      while (isWatching) {
-        Changes changes = watch.next(Duration.ofMillis(100));
-        if (changes != null) {
-          stream.responses().add(response(changes));
-          seen = changes.revision();
-        }
-      }
+  private void receive(Watch watch, Watching.Stream stream) throws InterruptedException {
+    Changes changes = watch.next(Duration.ofMillis(100));
+    if (changes != null) {
+      stream.responses().add(response(changes));
+      seen = changes.revision();
     }
-    return null;
   }
 
   private static ResponseHeader header(long revision) {
@@ -152,14 +140,12 @@ final class ClientLoad implements AutoCloseable {
 
   /// Lets users go on for about that long, and fails at once when one of them has.
   void goOn(long nanos) {
-    long until = System.nanoTime() + nanos;
-    while (System.nanoTime() < until) {
-      users.stream().filter(Future::isDone).forEach(ClientLoad::rethrow);
-      if (watcher.isDone()) {
-        rethrow(watcher);
-      }
-      Await.pause(10_000_000);
-    }
+    ClientThreads.goOn(nanos, this::requireNothingFound);
+  }
+
+  private void requireNothingFound() {
+    users.requireNothingFound();
+    watcher.requireNothingFound();
   }
 
   /// Lets them go on until the watcher has heard of so many more revisions.
@@ -168,28 +154,16 @@ final class ClientLoad implements AutoCloseable {
     Await.until(
         "the client has written, and told, " + count + " times more",
         () -> {
-          goOn(1);
+          requireNothingFound();
           return seen >= goal;
         });
-  }
-
-  private static void rethrow(Future<?> user) {
-    try {
-      user.get();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("a user has failed", e.getCause());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", e);
-    }
   }
 
   /// Ends the users, all members being up, and judges what they were told.
   ///
   /// @throws Finding.Found when a promise was broken
-  Verdict judge(Cluster cluster) {
-    asking = false;
-    users.forEach(ClientLoad::rethrow);
+  Verdict judge() {
+    users.finish();
     long[] last = {0};
     Await.until(
         "nothing changes any more, and the watcher knows all",
@@ -198,8 +172,7 @@ final class ClientLoad implements AutoCloseable {
           last[0] = read == null ? 0 : read.revision();
           return seen == last[0];
         });
-    isWatching = false;
-    rethrow(watcher);
+    watcher.finish();
     // The history ends with that read. An unanswered write can still be applied while the watcher stops.
     watching.streams().getFirst().responses().removeIf(response -> response.getHeader().getRevision() > last[0]);
     leases.forEach(
@@ -215,9 +188,8 @@ final class ClientLoad implements AutoCloseable {
 
   @Override
   public void close() {
-    asking = false;
-    isWatching = false;
+    users.close();
+    watcher.close();
     etcd.close();
-    threads.shutdownNow();
   }
 }

@@ -5,6 +5,7 @@ import dev.kvorum.rig.Network;
 import dev.kvorum.rig.Node;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ record Clients(boolean isNetworked) implements Trial {
   private static String run(Stage stage, Cluster cluster, @Nullable Network network) {
     SplittableRandom random = stage.random();
     Harm[] harms = network == null ? new Harm[] {Harm.KILL, Harm.PAUSE} : Harm.values();
-    try (ClientLoad load = new ClientLoad(cluster.nodes(), random, TTL)) {
+    try (ClientLoad load = new ClientLoad(cluster, random, TTL)) {
       for (int i = 0; i < stage.times(); i++) {
         load.goOn(random.nextLong(1_000_000_000L));
         List<Node> nodes = cluster.nodes();
@@ -60,22 +61,15 @@ record Clients(boolean isNetworked) implements Trial {
             node.resume();
           }
           case CUT_OFF -> {
-            for (Node other : nodes) {
-              if (other != node && network != null) {
-                network.cut(node.host(), other.host());
-                network.cut(other.host(), node.host());
-              }
-            }
+            Objects.requireNonNull(network).cut(node, cluster.allExcept(node));
             load.goOn(nanos);
-            if (network != null) {
-              network.heal();
-            }
+            network.heal();
           }
         }
         nodes.forEach(Node::awaitReady);
         load.awaitRevisions(10);
       }
-      return "%d times a member was away; %s".formatted(stage.times(), load.judge(cluster));
+      return "%d times a member was away; %s".formatted(stage.times(), load.judge());
     }
   }
 }

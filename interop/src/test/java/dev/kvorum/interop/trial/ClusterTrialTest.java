@@ -34,12 +34,12 @@ class ClusterTrialTest {
     this.seed = seed;
   }
 
-  private void passes(Kind kind) {
+  private void passes(Kind kind) throws Exception {
     passes(kind, kind.members, kind.times, "etcd");
   }
 
   /// @param etcd the real program that a trial of mixed clusters uses
-  private void passes(Kind kind, int members, int times, String etcd) {
+  private void passes(Kind kind, int members, int times, String etcd) throws Exception {
     Trial.Stage stage = stage(members, times, etcd);
     System.out.println(kind.word() + ": logs and data in " + directory + ", kept if the trial fails");
     System.out.println(kind.word() + ": " + kind.trial.run(stage));
@@ -53,98 +53,98 @@ class ClusterTrialTest {
 
   @CiTier
   @SeededTest
-  void nothingIsLostWhenLeadersAreKilled() {
+  void nothingIsLostWhenLeadersAreKilled() throws Exception {
     passes(Kind.KILLS, 3, Tier.count(3, Kind.KILLS.times), "etcd");
   }
 
   @CiTier
   @SeededTest
-  void usersOfTheJavaClientAreToldTheTruthWhileMembersAreAway() {
+  void usersOfTheJavaClientAreToldTheTruthWhileMembersAreAway() throws Exception {
     passes(Kind.CLIENTS, 3, Tier.count(2, Kind.CLIENTS.times), "etcd");
   }
 
   @CiTier
   @SeededTest
-  void membersOfEtcdAndOursTakeTurns() {
+  void membersOfEtcdAndOursTakeTurns() throws Exception {
     passes(Kind.EXCHANGES, 3, Tier.count(2, Kind.EXCHANGES.times), "etcd");
   }
 
   @CiTier
   @SeededTest
-  void membersComeBackFromCrashesBehindSilentRelays() {
+  void membersComeBackFromCrashesBehindSilentRelays() throws Exception {
     passes(Kind.CRASHES, 3, Tier.count(2, Kind.CRASHES.times), "etcd");
   }
 
   @CiTier
   @SeededTest
-  void membersReplaceLostDamagedAndOutdatedData() {
+  void membersReplaceLostDamagedAndOutdatedData() throws Exception {
     passes(Kind.HEALING, 3, Tier.count(2, Kind.HEALING.times), "etcd");
   }
 
   @CiTier
   @SeededTest
-  void aBackupInS3RestoresWhatTheClusterHad() {
+  void aBackupInS3RestoresWhatTheClusterHad() throws Exception {
     passes(Kind.BACKUP_S3, 3, Tier.count(2, Kind.BACKUP_S3.times), "etcd");
   }
 
   @LongTier
   @SeededTest
-  void anEncryptedBackupInFilesRestoresWhatTheClusterHad() {
+  void anEncryptedBackupInFilesRestoresWhatTheClusterHad() throws Exception {
     passes(Kind.BACKUP);
   }
 
   @LongTier
   @SeededTest
-  void smallMembersServeBesideStalledClientsAndSlowPeers() {
+  void smallMembersServeBesideStalledClientsAndSlowPeers() throws Exception {
     passes(Kind.PRESSURE);
   }
 
   /// Its leases of 4 s expire on a machine that is too slow to renew them.
   @LongTier
   @SeededTest
-  void leasesOutliveAStallOfAllMembers() {
+  void leasesOutliveAStallOfAllMembers() throws Exception {
     passes(Kind.STALLS);
   }
 
   @LongTier
   @SeededTest
-  void aClusterGoesDownToEtcd36AndUpAgain() {
+  void aClusterGoesDownToEtcd36AndUpAgain() throws Exception {
     passes(Kind.DOWNGRADES, 3, Kind.DOWNGRADES.times, "etcd-3.6");
   }
 
   @LongTier
   @SeededTest
-  void membersOfEtcd36AndOursTakeTurns() {
+  void membersOfEtcd36AndOursTakeTurns() throws Exception {
     passes(Kind.EXCHANGES, 3, Kind.EXCHANGES.times, "etcd-3.6");
   }
 
   @LongTier
   @SeededTest
-  void membersOfEtcdAndOursReplaceEachOther() {
+  void membersOfEtcdAndOursReplaceEachOther() throws Exception {
     passes(Kind.REPLACEMENTS);
   }
 
   @LongTier
   @SeededTest
-  void aClusterGrowsAndShrinks() {
+  void aClusterGrowsAndShrinks() throws Exception {
     passes(Kind.GROWTH);
   }
 
   @LongTier
   @SeededTest
-  void aSnapshotOfAClusterInUseIsRestored() {
+  void aSnapshotOfAClusterInUseIsRestored() throws Exception {
     passes(Kind.RESTORES);
   }
 
   @LongTier
   @SeededTest
-  void nothingIsLostInNetworkPartitions() {
+  void nothingIsLostInNetworkPartitions() throws Exception {
     passes(Kind.PARTITIONS);
   }
 
   @LongTier
   @SeededTest
-  void usersOfTheJavaClientAreToldTheTruthInNetworkPartitions() {
+  void usersOfTheJavaClientAreToldTheTruthInNetworkPartitions() throws Exception {
     passes(Kind.CUTS);
   }
 

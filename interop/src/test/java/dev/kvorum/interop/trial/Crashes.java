@@ -1,26 +1,18 @@
 package dev.kvorum.interop.trial;
 
 import dev.kvorum.api.etcdserverpb.CompactionRequest;
-import dev.kvorum.api.etcdserverpb.KVGrpc;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Host;
+import dev.kvorum.rig.Http;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.RigException;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.testing.Await;
-import dev.kvorum.testing.Ports;
 import io.grpc.StatusRuntimeException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /// Followers and leaders crash in turn and are started again at once, behind relays that hide the crash. Each time
 /// the member must become ready, catch up, and hold the same keys as the others.
@@ -41,39 +33,23 @@ final class Crashes implements Trial {
 
   @Override
   public String run(Stage stage) {
-    if (stage.members() < 3) {
-      throw new IllegalArgumentException("this trial takes at least three members");
-    }
-    List<Integer> failpointPorts = Stream.generate(Ports::reserve).limit(stage.members()).toList();
-    try (Cluster cluster = stage.cluster(FLAGS, number -> host(failpointPorts.get(number)))) {
+    stage.requireThreeMembers();
+    try (Cluster cluster = stage.cluster(FLAGS, _ -> Host.LOOPBACK)) {
       cluster.found(
           stage.programs(),
           node -> {
             node.usePeerTls();
             node.peerRelay();
+            node.enableFailpoints();
+            node.setVariable("KVORUM_COMPILER", "c1"); // a process lives for seconds, so C2 would only cost time
           });
       try (SteadyWriter writer = new SteadyWriter(cluster.leader())) {
-        return new Rounds(cluster, writer, failpointPorts, stage.random()).run(stage.times());
+        return new Rounds(cluster, writer, stage.random()).run(stage.times());
       }
     }
   }
 
-  /// The loopback address, with failpoints. A process lives for seconds, so C2 would only take processor time.
-  static Host host(int failpointPort) {
-    String options =
-        "-Dkvorum.failpoints=true -XX:TieredStopAtLevel=1 " + System.getenv().getOrDefault("KVORUM_JAVA_OPTS", "");
-    String address = Host.LOOPBACK.address();
-    return new Host(
-        address, List.of("env", "GOFAIL_HTTP=" + address + ":" + failpointPort, "KVORUM_JAVA_OPTS=" + options));
-  }
-
-  /// @param failpointPorts in the order of the cluster's nodes
-  private record Rounds(
-      Cluster cluster,
-      SteadyWriter writer,
-      List<Integer> failpointPorts,
-      SplittableRandom random) {
-
+  private record Rounds(Cluster cluster, SteadyWriter writer, SplittableRandom random) {
     String run(int times) {
       List<Long> returnNanos = new ArrayList<>();
       for (int round = 1; round <= times; round++) {
@@ -86,7 +62,7 @@ final class Crashes implements Trial {
           System.out.printf("%d rounds; back after %s%n", round, Outages.of(returnNanos));
         }
       }
-      long databases = cluster.nodes().stream().mapToLong(node -> node.logged("\"applied snapshot\"")).sum();
+      long databases = cluster.nodes().stream().mapToLong(node -> node.logged(Node.SNAPSHOT_APPLIED)).sum();
       if (databases == 0) {
         throw new Finding.Found("needs a database", "no member was sent a database");
       }
@@ -97,7 +73,7 @@ final class Crashes implements Trial {
     /// @return the time from the restart until the member has caught up, in nanoseconds
     private long play(int round) {
       Node victim = cluster.leader();
-      List<Node> others = cluster.nodes().stream().filter(node -> node != victim).toList();
+      List<Node> others = cluster.allExcept(victim);
       Node survivor = others.get(random.nextInt(others.size()));
       writer.writeThrough(survivor);
       if (round % 2 == 1) {
@@ -117,34 +93,20 @@ final class Crashes implements Trial {
         Await.until(node + " reaches revision " + revision, () -> hasReached(node, revision));
       }
       long tookNanos = System.nanoTime() - startNanos;
-      Verdict.equalHashes(cluster, revision);
+      cluster.requireEqualHashes(revision);
       if (round % ROUNDS_PER_COMPACTION == 0) {
         compact(survivor, revision);
       }
       return tookNanos;
     }
 
-    private void crash(Node node) {
-      int port = failpointPorts.get(cluster.nodes().indexOf(node));
-      String request = "PUT /beforeCommit HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5\r\n\r\npanic";
-      try (Socket failpoints = new Socket(InetAddress.getLoopbackAddress(), port)) {
-        node.peerRelay()
-            .hide(
-                () -> {
-                  send(failpoints, request);
-                  Await.until(node + " ends at the failpoint", node::hasEnded);
-                });
-      } catch (IOException e) {
-        throw new Finding.Found("runs", node + " has no failpoints: " + e + "\n" + node.logTail());
-      }
-    }
-
-    private static void send(Socket socket, String text) {
-      try {
-        socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+    private static void crash(Node node) {
+      node.peerRelay()
+          .hide(
+              () -> {
+                Http.Response response = node.setFailpoint("beforeCommit", "panic"); // the crash can come first
+                Await.until(node + " ends at the failpoint, after " + response, node::hasEnded);
+              });
     }
 
     private static boolean hasReached(Node node, long revision) {
@@ -155,7 +117,7 @@ final class Crashes implements Trial {
     private static void compact(Node node, long revision) {
       CompactionRequest request = CompactionRequest.newBuilder().setRevision(revision).build();
       try {
-        var _ = KVGrpc.newBlockingStub(node.channel()).withDeadlineAfter(10, TimeUnit.SECONDS).compact(request);
+        var _ = node.keys().compact(request);
       } catch (StatusRuntimeException _) {
         // the next compaction covers these revisions
       }

@@ -3,24 +3,19 @@ package dev.kvorum.interop.trial;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.AlarmRequest;
 import dev.kvorum.api.etcdserverpb.AlarmType;
-import dev.kvorum.api.etcdserverpb.KVGrpc;
-import dev.kvorum.api.etcdserverpb.MaintenanceGrpc;
-import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.interop.RealPrograms;
-import dev.kvorum.interop.SelfSigned;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Conditions;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
+import dev.kvorum.rig.TlsFiles;
 import dev.kvorum.testing.Await;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.Ports;
 import dev.kvorum.testing.SeededTest;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -32,7 +27,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -74,16 +68,9 @@ class DoctorTrialTest {
   }
 
   private static void put(Node node, int times, int bytes) {
-    ByteString value = ByteString.copyFrom(new byte[bytes]);
-    PutRequest request = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).setValue(value).build();
     for (int i = 0; i < times; i++) {
-      var _ = KVGrpc.newBlockingStub(node.channel()).withDeadlineAfter(30, TimeUnit.SECONDS).put(request);
+      node.put("k", bytes);
     }
-  }
-
-  private static Node follower(Cluster cluster) {
-    Node leader = cluster.leader();
-    return cluster.up().stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow();
   }
 
   @CiTier
@@ -134,9 +121,9 @@ class DoctorTrialTest {
         }
         all.join();
       }
-      follower(cluster).kill();
+      cluster.follower().kill();
       assertThat(await(leader, "member-down").codes()).containsExactly("member-down");
-      follower(cluster).kill();
+      cluster.follower().kill();
       assertThat(await(leader, "no-quorum").codes()).containsExactly("no-quorum", "member-down", "member-down");
     }
   }
@@ -148,7 +135,7 @@ class DoctorTrialTest {
     try (Cluster cluster = Cluster.start(directory, Collections.nCopies(2, program))) {
       Node node = cluster.leader();
       List.of("user add root:pw", "auth enable").forEach(command -> Etcdctl.run(node, command));
-      cluster.nodes().stream().filter(other -> !other.equals(node)).forEach(Node::kill);
+      cluster.allExcept(node).forEach(Node::kill);
 
       String line = "etcdctl doctor --user=root:pw --endpoints=" + node.clientUrl() + " || echo status $?";
 
@@ -161,8 +148,8 @@ class DoctorTrialTest {
   @MethodSource("programs")
   void aMemberThatWasForcedIntoItsOwnClusterIsASplitBrain(Program program) {
     try (Cluster cluster = Cluster.start(directory, Collections.nCopies(3, program))) {
-      Node forced = follower(cluster);
-      List<Node> others = cluster.nodes().stream().filter(node -> !node.equals(forced)).toList();
+      Node forced = cluster.follower();
+      List<Node> others = cluster.allExcept(forced);
       forced.stop();
       forced.addFlags(List.of("--force-new-cluster", "--listen-peer-urls=http://127.0.0.1:" + Ports.reserve()));
       forced.start();
@@ -187,7 +174,7 @@ class DoctorTrialTest {
   void frequentElectionsAreFound(Program program) {
     try (Cluster cluster = Cluster.start(directory, Collections.nCopies(3, program))) {
       for (int i = 0; i < 4; i++) {
-        cluster.lead(follower(cluster));
+        cluster.lead(cluster.follower());
       }
       assertThat(doctor(cluster.leader()).codes()).containsExactly("frequent-elections");
     }
@@ -231,7 +218,7 @@ class DoctorTrialTest {
   void aSlowLeaderHandsOverAndAHangingDiskLeavesItBehind(Program program) throws Exception {
     try (Cluster cluster = Cluster.start(directory, Collections.nCopies(3, program))) {
       Node slow = cluster.leader();
-      try (var _ = delaySyncs(slow, "300ms")) {
+      try (var _ = slow.delaySyncs("delay_exit=300ms")) {
         for (int i = 0; i < 8; i++) {
           put(slow, 1, 1);
           Await.pause(300_000_000); // one sync for each put
@@ -240,21 +227,11 @@ class DoctorTrialTest {
       await(slow, "slow-disk").follow("slow-disk");
       Node leader = cluster.leader();
       assertThat(leader).isNotEqualTo(slow);
-      try (var _ = delaySyncs(slow, "60s")) {
+      try (var _ = slow.delaySyncs("delay_exit=60s")) {
         put(leader, 20, 1);
         assertThat(await(leader, "member-behind").follow("member-behind")).contains(slow.clientUrl());
       }
     }
-  }
-
-  private AutoCloseable delaySyncs(Node node, String delay) throws IOException {
-    Process strace =
-        new ProcessBuilder(
-                "strace", "-f", "-o", directory.resolve("syncs").toString(), "-e", "trace=fdatasync", "-e",
-                "inject=fdatasync:delay_exit=" + delay, "-p", Long.toString(node.pid()))
-            .start();
-    assertThat(strace.errorReader().readLine()).contains("attached");
-    return () -> strace.destroyForcibly().waitFor();
   }
 
   @LongTier
@@ -293,7 +270,7 @@ class DoctorTrialTest {
 
       AlarmRequest alarm =
           AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE).setAlarm(AlarmType.CORRUPT).build();
-      var _ = MaintenanceGrpc.newBlockingStub(ours.channel()).alarm(alarm);
+      var _ = ours.maintenance().alarm(alarm);
       assertThat(cluster.nodes())
           .allSatisfy(node -> assertThat(await(node, "corrupt-alarm").follow("corrupt-alarm")).contains("HASH"));
     }
@@ -316,7 +293,7 @@ class DoctorTrialTest {
   void aDamagedMemberReportsItself(long seed) {
     String quickScrub = "--scrub-bytes-per-second=100000000";
     try (Cluster cluster = Cluster.start(directory, Collections.nCopies(3, OURS), quickScrub)) {
-      Node damaged = follower(cluster);
+      Node damaged = cluster.follower();
       put(damaged, 20, 3_000);
       Etcdctl.run(damaged, "defrag");
       ByteFlips.inDatabase(damaged.data(), new SplittableRandom(seed));
@@ -328,7 +305,7 @@ class DoctorTrialTest {
   @ParameterizedTest
   @MethodSource("programs")
   void aCertificateIsReportedUntilItsFileIsReplaced(Program program) throws Exception {
-    SelfSigned old = SelfSigned.create(Files.createDirectory(directory.resolve("it's old")), 80);
+    TlsFiles old = TlsFiles.selfSigned(Files.createDirectory(directory.resolve("it's old")), "-startdate", "-80d");
     String secure = "https://127.0.0.1:" + Ports.reserve();
     try (Node node = Node.alone(program, directory.resolve("m0"))) {
       node.usePeerTls();
@@ -356,7 +333,7 @@ class DoctorTrialTest {
       assertThat(guest.output()).doesNotContain(directory.toString());
       assertThat(guest.follow("certificate-expiry")).contains("notAfter=");
 
-      SelfSigned renewed = SelfSigned.create(directory);
+      TlsFiles renewed = TlsFiles.selfSigned(directory);
       Files.copy(renewed.certificate(), old.certificate(), StandardCopyOption.REPLACE_EXISTING);
       Files.copy(renewed.privateKey(), old.privateKey(), StandardCopyOption.REPLACE_EXISTING);
       assertThat(DoctorRun.of(directory, secure, flags + "root").codes()).isEmpty();

@@ -55,10 +55,7 @@ final class Downgrades implements Trial {
     for (int i = 0; i < programs.size(); i++) {
       Node node = cluster.nodes().get(i);
       if (!node.program().equals(programs.get(i))) {
-        node.stop();
-        node.exchange(programs.get(i));
-        node.start();
-        node.awaitReady();
+        node.restartAs(programs.get(i));
       }
       cluster.lead(node);
       load.awaitWrites(20);
@@ -71,7 +68,7 @@ final class Downgrades implements Trial {
   }
 
   private static void await(String what, Cluster cluster, Predicate<StatusResponse> isSo) {
-    Await.until(
+    Await.slowly(
         what,
         () -> cluster.nodes().stream().map(Node::status).allMatch(status -> status != null && isSo.test(status)));
   }

@@ -1,7 +1,7 @@
 package dev.kvorum.interop.trial;
 
+import dev.kvorum.rig.Network;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 
 /// Many features under all kinds of clients, for `times` minutes. See [EnduranceRun].
 ///
@@ -9,12 +9,11 @@ import java.io.UncheckedIOException;
 /// @param javaOptions of the members
 record Endurance(boolean isHealthy, String javaOptions) implements Trial {
   @Override
-  public String run(Stage stage) {
-    try (EnduranceCluster members = new EnduranceCluster(stage)) {
+  public String run(Stage stage) throws IOException {
+    try (Network network = new Network(EnduranceCluster.VOTERS + 1);
+        EnduranceCluster members = new EnduranceCluster(stage, network)) {
       members.found(javaOptions);
       return new EnduranceRun(stage, members, isHealthy).run();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 }

@@ -6,41 +6,38 @@ import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.Permission;
 import dev.kvorum.client.Settings;
 import dev.kvorum.client.Users;
-import dev.kvorum.rig.AnonymousPeak;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Conditions;
+import dev.kvorum.rig.Http;
 import dev.kvorum.rig.Network;
 import dev.kvorum.rig.Node;
+import dev.kvorum.rig.TlsFiles;
 import dev.kvorum.rig.TrustAll;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.testing.Await;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Three voters and a read replica in network namespaces, with TLS, users, self-healing, a backup, quotas and the
 /// console.
-final class EnduranceCluster implements AutoCloseable {
+final class EnduranceCluster extends Cluster {
   static final String FLOOD_PREFIX = "flood/";
   static final int FLOOD_KEYS_MAX = 1_000;
   static final int METRICS_PORT = 2381;
 
-  private static final int VOTERS = 3;
+  static final int VOTERS = 3;
   private static final int DEFAULT_MEBIBYTES = 512;
-  private static final int FAILPOINT_PORT = 2382;
   private static final Map<String, String> USERS =
       Map.of(KubernetesClients.USER, KubernetesClients.PREFIX, RecipeClients.USER, RecipeClients.PREFIX);
 
@@ -58,24 +55,30 @@ final class EnduranceCluster implements AutoCloseable {
           "--log-rotation-config-json={\"maxsize\":1,\"maxbackups\":1}",
           "--audit-log-rotation-config-json={\"maxsize\":1,\"maxbackups\":1}");
 
-  private final Network network = new Network(VOTERS + 1);
+  private final Network network;
   private final HttpClient http =
       HttpClient.newBuilder().sslContext(TrustAll.context()).connectTimeout(Duration.ofSeconds(2)).build();
-  private final Map<Node, AnonymousPeak> peaks = new HashMap<>();
   private final Trial.Stage stage;
-  private final Conditions conditions;
-  private final Cluster cluster;
-  private final Authority authority;
+  private final TlsFiles certificates;
   private final FaultyFileStore store;
 
-  EnduranceCluster(Trial.Stage stage) throws IOException {
+  /// @param network with a host for each voter and for the replica
+  EnduranceCluster(Trial.Stage stage, Network network) throws IOException {
+    super(stage.directory(), conditions(stage), List.of(), network::host);
     this.stage = stage;
-    conditions =
-        stage.conditions().memoryBytes() > 0 ? stage.conditions() : Conditions.NONE.withMemory(DEFAULT_MEBIBYTES);
-    List<String> addresses = IntStream.rangeClosed(0, VOTERS).mapToObj(i -> network.host(i).address()).toList();
-    authority = new Authority(stage.directory(), addresses);
+    this.network = network;
+    certificates = TlsFiles.withAuthority(stage.directory());
+    var _ = renewCertificate();
     store = FaultyFileStore.create(stage.directory().resolve("store"));
-    cluster = new Cluster(stage.directory(), conditions, List.of(), network::host);
+  }
+
+  private static Conditions conditions(Trial.Stage stage) {
+    return stage.conditions().memoryBytes() > 0 ? stage.conditions() : Conditions.NONE.withMemory(DEFAULT_MEBIBYTES);
+  }
+
+  /// @return the new certificate of all members, in DER
+  byte[] renewCertificate() {
+    return certificates.issue(IntStream.rangeClosed(0, VOTERS).mapToObj(i -> network.host(i).address()).toList());
   }
 
   /// Returns when all members are healthy.
@@ -90,23 +93,27 @@ final class EnduranceCluster implements AutoCloseable {
             """
                 .formatted(FLOOD_PREFIX, FLOOD_KEYS_MAX, KubernetesClients.PREFIX));
     for (int i = 0; i <= VOTERS; i++) {
-      Node node = cluster.next(stage.program()).useClientTls();
+      Node node = next(stage.program()).useClientTls();
       node.usePeerTls();
-      cluster.nodes().add(node);
+      nodes().add(node);
     }
     for (Node node : nodes()) {
-      configure(node, quotas);
-      node.setVariable("KVORUM_JAVA_OPTS", "-Dkvorum.failpoints=true " + javaOptions);
-      start(node);
+      setFlags(node, quotas);
+      node.enableFailpoints();
+      node.addJavaOptions(javaOptions);
+      node.trackMemory();
+      Files.createDirectories(logs(node));
+      node.start();
     }
     nodes().forEach(Node::awaitReady);
     addUsers();
     awaitHealthy();
   }
 
-  private void configure(Node node, Path quotas) {
+  private void setFlags(Node node, Path quotas) {
     node.configure(LIMITS);
-    node.addFlags(authority.flags());
+    node.addFlags(certificates.flags("--"));
+    node.addFlags(certificates.mutualFlags("--peer-"));
     node.addFlags(
         List.of(
             node == replica() ? "--read-replica" : "--self-heal",
@@ -118,10 +125,9 @@ final class EnduranceCluster implements AutoCloseable {
             "--enable-ui",
             "--enable-pprof",
             "--bcrypt-cost=4",
-            "--listen-metrics-urls=" + url(node, METRICS_PORT),
+            "--listen-metrics-urls=" + metricsUrl(node),
             "--log-outputs=stderr," + logs(node).resolve("member.log"),
             "--audit-log-path=" + logs(node).resolve("audit.log")));
-    node.setVariable("GOFAIL_HTTP", node.host().address() + ":" + FAILPOINT_PORT);
   }
 
   private void addUsers() {
@@ -140,20 +146,13 @@ final class EnduranceCluster implements AutoCloseable {
   }
 
   private Settings settings(List<Node> members) {
-    return Settings.of(members.stream().map(Node::clientUrl).toArray(String[]::new)).caCertificate(authority.caFile());
+    String[] endpoints = members.stream().map(Node::clientUrl).toArray(String[]::new);
+    return Settings.of(endpoints).caCertificate(certificates.authority());
   }
 
   /// A Java client, which the caller closes.
   Etcd connect(String user, List<Node> members) {
     return Etcd.connect(settings(members).user(user, Logins.PASSWORD).timeout(Duration.ofSeconds(10)));
-  }
-
-  Cluster cluster() {
-    return cluster;
-  }
-
-  List<Node> nodes() {
-    return cluster.nodes();
   }
 
   List<Node> voters() {
@@ -173,10 +172,6 @@ final class EnduranceCluster implements AutoCloseable {
     return network;
   }
 
-  Authority authority() {
-    return authority;
-  }
-
   FaultyFileStore store() {
     return store;
   }
@@ -186,19 +181,10 @@ final class EnduranceCluster implements AutoCloseable {
     return node.log().resolveSibling("logs");
   }
 
-  void start(Node node) {
-    var _ = logs(node).toFile().mkdirs();
-    node.start();
-    AnonymousPeak old = peaks.put(node, new AnonymousPeak(node.pid()));
-    if (old != null) {
-      old.close();
-    }
-  }
-
   /// Waits until all members are ready and in their roles, and accept the token of their node's channel.
   void awaitHealthy() {
     for (Node node : nodes()) {
-      Await.until(node + " is ready", Await.LONG.multipliedBy(2), () -> isReady(node));
+      Await.slowly(() -> node + " is ready", Await.LONG.multipliedBy(2), () -> isReady(node));
     }
   }
 
@@ -212,7 +198,6 @@ final class EnduranceCluster implements AutoCloseable {
       StatusResponse status = node.status();
       return status != null && status.getIsLearner() == (node == replica()) && status.getErrorsCount() == 0;
     } catch (UncheckedIOException | StatusRuntimeException _) {
-      Await.pause(200_000_000);
       return false;
     }
   }
@@ -222,8 +207,8 @@ final class EnduranceCluster implements AutoCloseable {
   void requireRunning() {
     for (Node node : nodes()) {
       node.requireNotEnded();
-      long bytes = Objects.requireNonNull(peaks.get(node)).bytes();
-      if (bytes > conditions.memoryBytes()) {
+      long bytes = node.anonymousPeakBytes();
+      if (bytes > conditions(stage).memoryBytes()) {
         throw new Finding.Found("memory", "%s had %,d bytes of anonymous resident memory".formatted(node, bytes));
       }
     }
@@ -231,13 +216,7 @@ final class EnduranceCluster implements AutoCloseable {
 
   /// A page of the metrics port.
   String diagnostics(Node node, String path) {
-    return send(HttpRequest.newBuilder(URI.create(url(node, METRICS_PORT) + path)));
-  }
-
-  /// @param action in gofail's syntax
-  void setFailpoint(Node node, String name, String action) {
-    URI uri = URI.create(url(node, FAILPOINT_PORT) + "/" + name);
-    var _ = send(HttpRequest.newBuilder(uri).PUT(HttpRequest.BodyPublishers.ofString(action)));
+    return Http.get(metricsUrl(node) + path).requireBody();
   }
 
   /// @return the body
@@ -258,15 +237,13 @@ final class EnduranceCluster implements AutoCloseable {
     }
   }
 
-  private static String url(Node node, int port) {
-    return "http://" + node.host().address() + ":" + port;
+  private static String metricsUrl(Node node) {
+    return "http://" + node.host().address() + ":" + METRICS_PORT;
   }
 
   @Override
   public void close() {
-    peaks.values().forEach(AnonymousPeak::close);
     http.shutdownNow();
-    cluster.close();
-    network.close();
+    super.close();
   }
 }

@@ -33,7 +33,7 @@ enum EnduranceFault {
   record Begun(@Nullable Node victim, Runnable end) {}
 
   Begun begin(EnduranceCluster members, SplittableRandom random) {
-    Node leader = members.cluster().leader();
+    Node leader = members.leader();
     boolean prefersLeader = random.nextBoolean();
     Node drawn = members.nodes().get(random.nextInt(members.nodes().size()));
     Node drawnRestartable = members.nodes().get(random.nextInt(1, members.nodes().size()));
@@ -43,26 +43,23 @@ enum EnduranceFault {
       case KILL, LOST_VOLUME -> {
         restartable.kill();
         if (this == LOST_VOLUME) {
-          HealingCluster.deleteData(restartable);
+          restartable.deleteData();
         }
-        yield new Begun(restartable, () -> members.start(restartable));
+        yield new Begun(restartable, restartable::start);
       }
       case CUT_LINK -> {
         // the link between the leader and one member, or all links of the leader
-        for (Node other : drawn == leader || prefersLeader ? members.nodes() : List.of(drawn)) {
-          members.network().cut(leader.host(), other.host());
-          members.network().cut(other.host(), leader.host());
-        }
+        members.network().cut(leader, drawn == leader || prefersLeader ? members.allExcept(leader) : List.of(drawn));
         yield new Begun(leader, members.network()::heal);
       }
       case SLOW_DISK -> {
         String delay = "sleep(" + (50 << random.nextInt(6)) + ")";
-        DISK_FAILPOINTS.forEach(name -> members.setFailpoint(any, name, delay));
-        yield new Begun(any, () -> DISK_FAILPOINTS.forEach(name -> members.setFailpoint(any, name, "off")));
+        DISK_FAILPOINTS.forEach(name -> any.setFailpoint(name, delay).requireBody());
+        yield new Begun(any, () -> DISK_FAILPOINTS.forEach(name -> any.setFailpoint(name, "off").requireBody()));
       }
       case STORE_OUTAGE -> new Begun(null, members.store().stall());
       case NEW_CERTIFICATES -> {
-        byte[] certificate = members.authority().renew();
+        byte[] certificate = members.renewCertificate();
         yield new Begun(null, () -> members.nodes().forEach(node -> awaitCertificate(node, certificate)));
       }
       case DEFRAGMENTATION -> {
@@ -77,7 +74,7 @@ enum EnduranceFault {
   private static void awaitCertificate(Node node, byte[] certificate) {
     ClientPort port = node.clientPort();
     SSLSocketFactory sockets = TrustAll.context().getSocketFactory();
-    Await.until(
+    Await.slowly(
         node + " shows the new certificate",
         () -> {
           try (var socket = (SSLSocket) sockets.createSocket(port.address(), port.port())) {

@@ -98,7 +98,7 @@ final class EnduranceRun {
       judgedOperations += verdict.acknowledged();
       requireSameIds();
       long revision = Retries.untilAnswered("a deletion", () -> deleteFlood(root));
-      var _ = Verdict.equalHashes(members.cluster(), revision);
+      members.requireEqualHashes(revision);
       kubernetes.requireCachesComplete(revision);
       recipes.requireGuarantees();
       // A sample needs a finished compaction and a full collection. The members warn of the duration of both.
@@ -201,7 +201,7 @@ final class EnduranceRun {
     Await.until("all leases have expired", Await.LONG.multipliedBy(3), () -> root.leases().list().isEmpty());
     long revision = root.keys().put("last", "").revision();
     members.awaitHealthy();
-    var _ = Verdict.equalHashes(members.cluster(), revision);
+    members.requireEqualHashes(revision);
     ServedState last = ServedState.read(Logins.withDeadline(members.steady().channel()));
     BackupTool tool = new BackupTool(stage.program().executable().resolveSibling("etcdutl"), members.store());
     Await.until("the backup has the last write", () -> tool.list().getLast().covers(revision));

@@ -19,8 +19,4 @@ final class Etcdctl {
     words.addAll(List.of(arguments.split(" ")));
     return Commands.run(words).strip();
   }
-
-  static long revision(Node node) {
-    return Long.parseLong(run(node, "get any -w fields").replaceFirst("(?s).*?\"Revision\" : (\\d+).*", "$1"));
-  }
 }

@@ -21,11 +21,11 @@ record FeatureUse(AllFeaturesCluster members, Load load) {
     replaceDamagedVoter(random);
     fillDatabase();
     Node preferred = members.voters().getLast();
-    members.cluster().lead(preferred); // its stop ends the effect of all transfers by hand
+    members.lead(preferred); // its stop ends the effect of all transfers by hand
     members.awaitBackup();
     preferred.stop();
     members.start(preferred, Program.underTest(), flags -> flags);
-    Await.until(preferred + " leads by priority", () -> preferred.equals(members.cluster().leaderNow()));
+    Await.until(preferred + " leads by priority", () -> preferred.equals(members.leaderNow()));
     load.requireEqualMembers();
   }
 
@@ -46,7 +46,7 @@ record FeatureUse(AllFeaturesCluster members, Load load) {
     ByteFlips.inDatabase(node.data(), random);
     members.start(node, Program.underTest(), flags -> flags);
     node.awaitReady();
-    assertThat(node.output()).contains(AllFeaturesCluster.SNAPSHOT_APPLIED);
+    assertThat(node.output()).contains(Node.SNAPSHOT_APPLIED);
     assertThat(node.data().resolve("set-aside")).isNotEmptyDirectory();
     assertThat(members.membership()).hasSize(4).doesNotContainKey(oldId).containsEntry(node.id(), false);
   }
@@ -58,7 +58,7 @@ record FeatureUse(AllFeaturesCluster members, Load load) {
       putUntilAcknowledged(node, "large", LARGE_BYTES);
     }
     members.awaitBackup();
-    long revision = members.revision();
+    long revision = members.leader().revision();
     load.awaitWrites(100); // the watchers pass that revision
     Await.until(
         "the database is full",
@@ -71,12 +71,7 @@ record FeatureUse(AllFeaturesCluster members, Load load) {
   }
 
   void putUntilAcknowledged(Node node, String key, int paddingBytes) {
-    Await.until(
-        node + " stores " + key,
-        () -> {
-          Await.pause(100_000_000);
-          return put(node, key, paddingBytes);
-        });
+    Await.slowly(node + " stores " + key, () -> put(node, key, paddingBytes));
   }
 
   private boolean put(Node node, String key, int paddingBytes) {

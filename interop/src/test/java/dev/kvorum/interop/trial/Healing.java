@@ -2,7 +2,6 @@ package dev.kvorum.interop.trial;
 
 import dev.kvorum.interop.RealPrograms;
 import dev.kvorum.interop.trial.HealingReports.Step;
-import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.Node;
 import dev.kvorum.sim.Finding;
@@ -52,22 +51,20 @@ final class Healing implements Trial {
 
   @Override
   public String run(Stage stage) {
-    if (stage.members() < 3) {
-      throw new IllegalArgumentException("this trial takes at least three members");
-    }
+    stage.requireThreeMembers();
     try (HealingCluster healing = new HealingCluster(stage.directory(), stage.conditions(), stage.program(), FLAGS)) {
       healing.growTo(stage.members());
-      try (Load load = Load.begin(healing.cluster(), stage.random(), LEASE_SECONDS)) {
-        return new Rounds(stage, healing, healing.cluster(), load).run();
+      try (Load load = Load.begin(healing, stage.random(), LEASE_SECONDS)) {
+        return new Rounds(stage, healing, load).run();
       }
     }
   }
 
-  private record Rounds(Stage stage, HealingCluster healing, Cluster cluster, Load load) {
+  private record Rounds(Stage stage, HealingCluster healing, Load load) {
     String run() {
       Commands.run(
-          tool("etcdctl").toString(), "--endpoints=" + cluster.leader().clientUrl(), "snapshot", "save", snapshot());
-      cluster.nodes().forEach(node -> backUp(node, Fault.FIRST_COPY));
+          tool("etcdctl").toString(), "--endpoints=" + healing.leader().clientUrl(), "snapshot", "save", snapshot());
+      healing.nodes().forEach(node -> backUp(node, Fault.FIRST_COPY));
       List<Long> healingNanos = new ArrayList<>();
       for (int round = 1; round <= stage.times(); round++) {
         int cycle = (round - 1) / Fault.values().length; // each fault hits leaders and followers in turn
@@ -80,8 +77,8 @@ final class Healing implements Trial {
 
     /// @return the time from the restart, or from the damage of a running member, until the cluster is healthy
     private long play(int round, Fault fault, boolean hitsLeader) {
-      Node leader = cluster.leader();
-      List<Node> followers = allExcept(leader);
+      Node leader = healing.leader();
+      List<Node> followers = healing.allExcept(leader);
       Node victim = hitsLeader ? leader : followers.get(stage.random().nextInt(followers.size()));
       if (fault == Fault.RECENT_COPY || fault == Fault.OVERWRITE) {
         backUp(victim, fault);
@@ -90,9 +87,9 @@ final class Healing implements Trial {
       load.requireEqualMembers();
 
       long oldId = victim.id();
-      List<Long> otherIds = allExcept(victim).stream().map(Node::id).toList();
+      List<Long> otherIds = healing.allExcept(victim).stream().map(Node::id).toList();
       int oldSteps = healing.reports(victim).logged().size();
-      boolean wasLeader = victim == cluster.leader();
+      boolean wasLeader = victim == healing.leader();
       String role = wasLeader ? "leader" : "follower";
       String state = interrupt(victim, fault);
       System.out.printf("round %d: %s %s, %s: %s%n", round, role, victim.name(), state, fault.description);
@@ -132,10 +129,6 @@ final class Healing implements Trial {
       return tookNanos;
     }
 
-    private List<Node> allExcept(Node excluded) {
-      return cluster.nodes().stream().filter(node -> node != excluded).toList();
-    }
-
     /// @return the state in which the fault hits the member
     private String interrupt(Node node, Fault fault) {
       if (fault.isLive()) {
@@ -152,14 +145,14 @@ final class Healing implements Trial {
 
     private void inject(Fault fault, Node node) {
       switch (fault) {
-        case DELETION, LIVE_DELETION -> HealingCluster.deleteData(node);
+        case DELETION, LIVE_DELETION -> node.deleteData();
         case DATABASE_BYTE, LIVE_DATABASE_BYTE -> ByteFlips.inDatabase(node.data(), stage.random());
         case WAL_BYTE, LIVE_WAL_BYTE -> ByteFlips.inWal(node.data(), stage.random());
         case OVERWRITE -> Commands.run("cp", "-aT", backup(node, fault).toString(), node.data().toString());
         case RECENT_COPY, FIRST_COPY -> copy(backup(node, fault), node.data());
         case SNAPSHOT -> {
-          HealingCluster.deleteData(node);
-          Restores.restore(tool("etcdutl"), snapshot(), node, cluster);
+          node.deleteData();
+          Restores.restore(tool("etcdutl"), snapshot(), node, healing);
         }
       }
     }
@@ -176,7 +169,7 @@ final class Healing implements Trial {
     }
 
     private static void copy(Path from, Path to) {
-      Commands.run("rm", "-rf", to.toString());
+      Commands.delete(to);
       Commands.run("cp", "-a", from.toString(), to.toString());
     }
 

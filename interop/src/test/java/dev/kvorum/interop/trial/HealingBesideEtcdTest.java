@@ -37,13 +37,13 @@ class HealingBesideEtcdTest {
       Node etcd = nodes.get(2);
       Set<Long> voters = HealingCluster.voters(leader);
       long oldId = wiped.id();
-      healing.cluster().lead(leader);
+      healing.lead(leader);
       etcd.stop();
       healing.startEtcd(etcd, ETCD);
       healing.reports(leader).await("disabled", "runs etcd");
 
       wiped.kill();
-      HealingCluster.deleteData(wiped);
+      wiped.deleteData();
       wiped.start();
       healing.reports(wiped).await("waiting", "self-healing is off");
       assertThat(healing.reports(wiped).get("/readyz").body()).contains("runs etcd");
@@ -121,7 +121,7 @@ class HealingBesideEtcdTest {
     healing.startEtcd(node, ETCD);
     assertThat(allKeys(node)).isEqualTo(before);
     write(node, "etcd");
-    Etcdctl.run(node, "compact --physical " + Etcdctl.revision(node));
+    Etcdctl.run(node, "compact --physical " + node.revision());
     if (defragments) {
       Etcdctl.run(node, "defrag");
     }
@@ -132,7 +132,7 @@ class HealingBesideEtcdTest {
     healing.startKvorum(node);
     healing.awaitHealthy();
     assertThat(allKeys(node)).isEqualTo(after);
-    Verdict.equalHashes(healing.cluster(), Etcdctl.revision(node));
+    healing.requireEqualHashes(node.revision());
     assertThat(reports.count("damage_found")).isEqualTo(alarms);
     assertThat(reports.count("checksums_rebuilt")).isEqualTo(rebuilds + 1);
   }

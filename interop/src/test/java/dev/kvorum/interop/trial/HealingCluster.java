@@ -3,15 +3,11 @@ package dev.kvorum.interop.trial;
 import dev.kvorum.api.etcdserverpb.Member;
 import dev.kvorum.api.etcdserverpb.MemberListRequest;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
-import dev.kvorum.interop.SelfSigned;
 import dev.kvorum.rig.Cluster;
-import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.Conditions;
-import dev.kvorum.rig.Host;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
-import dev.kvorum.rig.RigException;
-import dev.kvorum.sim.Finding;
+import dev.kvorum.rig.TlsFiles;
 import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Ports;
 import io.grpc.StatusRuntimeException;
@@ -29,10 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A cluster whose members run with `--self-heal`. Each member keeps its first command line, and nothing here asks
 /// for a change of the membership.
-final class HealingCluster implements AutoCloseable {
-  private static final long POLL_NANOS = 100_000_000;
-
-  private final Cluster cluster;
+final class HealingCluster extends Cluster {
   private final Program program;
   private final List<String> flags = new ArrayList<>(List.of("--self-heal"));
   private final Map<Node, HealingReports> reports = new HashMap<>();
@@ -45,13 +38,9 @@ final class HealingCluster implements AutoCloseable {
   }
 
   HealingCluster(Path directory, Conditions conditions, Program program, String... flags) {
-    this.cluster = new Cluster(directory, conditions, List.of(), _ -> Host.LOOPBACK);
+    super(directory, conditions);
     this.program = program;
     this.flags.addAll(List.of(flags));
-  }
-
-  Cluster cluster() {
-    return cluster;
   }
 
   HealingReports reports(Node node) {
@@ -59,12 +48,9 @@ final class HealingCluster implements AutoCloseable {
   }
 
   /// Call this before the first member starts.
-  void requirePeerCertificate(SelfSigned files) {
+  void requirePeerCertificate(TlsFiles files) {
     hasPeerTls = true;
-    flags.add("--peer-client-cert-auth");
-    flags.add("--peer-trusted-ca-file=" + files.certificate());
-    flags.add("--peer-cert-file=" + files.certificate());
-    flags.add("--peer-key-file=" + files.privateKey());
+    flags.addAll(files.mutualFlags("--peer-"));
   }
 
   /// Call this after authentication has been enabled.
@@ -76,21 +62,21 @@ final class HealingCluster implements AutoCloseable {
   ///
   /// @return all members, oldest first
   List<Node> growTo(int size) {
-    List<Node> added = Stream.generate(() -> cluster.next(program)).limit(size - reports.size()).toList();
+    List<Node> added = Stream.generate(() -> next(program)).limit(size - reports.size()).toList();
     if (hasPeerTls) {
       added.forEach(Node::usePeerTls);
     }
-    cluster.nodes().addAll(added);
+    nodes().addAll(added);
     for (Node node : added) {
       reports.put(node, new HealingReports(node, Ports.reserve()));
       List<String> all = new ArrayList<>(flags);
-      all.add("--initial-cluster=" + cluster.initialCluster());
+      all.add("--initial-cluster=" + initialCluster());
       all.addAll(reports(node).flags());
       memberFlags.put(node, all);
       startKvorum(node);
     }
     awaitHealthy();
-    return List.copyOf(cluster.nodes());
+    return List.copyOf(nodes());
   }
 
   void startKvorum(Node node) {
@@ -109,12 +95,8 @@ final class HealingCluster implements AutoCloseable {
 
   static void restartEmpty(List<Node> nodes) {
     nodes.forEach(Node::kill);
-    nodes.forEach(HealingCluster::deleteData);
+    nodes.forEach(Node::deleteData);
     nodes.forEach(Node::start);
-  }
-
-  static void deleteData(Node node) {
-    Commands.run("rm", "-r", node.data().toString());
   }
 
   /// Waits until every member is ready, and lists exactly the running members as voters.
@@ -128,29 +110,21 @@ final class HealingCluster implements AutoCloseable {
   }
 
   private void await(String what, BooleanSupplier condition) {
-    try {
-      Await.until(
-          what,
-          () -> {
-            Await.pause(POLL_NANOS);
-            cluster.nodes().forEach(Node::requireNotEnded);
-            return condition.getAsBoolean();
-          });
-    } catch (RigException | Await.Timeout e) {
-      StringBuilder message = new StringBuilder(String.valueOf(e.getMessage()));
-      for (Node node : cluster.nodes()) {
-        message.append("%n%s: %s".formatted(node, reports(node).get("/readyz")));
-      }
-      throw new Finding.Found("healthy again", message.toString());
-    }
+    Await.slowly(
+        () -> what + nodes().stream().map(node -> "\n" + node + ": " + reports(node).get("/readyz")).toList(),
+        Await.LONG,
+        () -> {
+          nodes().forEach(Node::requireNotEnded);
+          return condition.getAsBoolean();
+        });
   }
 
   private boolean isHealthy() {
-    if (cluster.nodes().stream().anyMatch(node -> reports(node).get("/readyz").status() != 200)) {
+    if (nodes().stream().anyMatch(node -> reports(node).get("/readyz").status() != 200)) {
       return false;
     }
     try {
-      for (Node node : cluster.nodes()) {
+      for (Node node : nodes()) {
         if (rootPassword != null) {
           node.logIn("root", rootPassword);
         }
@@ -159,8 +133,8 @@ final class HealingCluster implements AutoCloseable {
           return false;
         }
       }
-      Set<Long> running = cluster.nodes().stream().map(Node::id).collect(Collectors.toSet());
-      return cluster.nodes().stream().allMatch(node -> voters(node).equals(running));
+      Set<Long> running = nodes().stream().map(Node::id).collect(Collectors.toSet());
+      return nodes().stream().allMatch(node -> voters(node).equals(running));
     } catch (StatusRuntimeException _) {
       return false;
     }
@@ -172,10 +146,5 @@ final class HealingCluster implements AutoCloseable {
         .filter(member -> !member.getIsLearner())
         .map(Member::getID)
         .collect(Collectors.toSet());
-  }
-
-  @Override
-  public void close() {
-    cluster.close();
   }
 }

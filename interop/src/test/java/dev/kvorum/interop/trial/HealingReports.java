@@ -1,14 +1,11 @@
 package dev.kvorum.interop.trial;
 
 import dev.kvorum.rig.Commands;
+import dev.kvorum.rig.Http;
 import dev.kvorum.rig.Node;
 import dev.kvorum.testing.Await;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,12 +15,8 @@ import java.util.regex.Pattern;
 /// What one member tells its operator about self-healing: in the log, the audit log, the metrics and the probes.
 record HealingReports(Node node, int metricsPort) {
   private static final Pattern STEP = Pattern.compile("\"healing-step\":\"(\\w+)\",\"why\":\"(.*?)\",\"next\":\"");
-  private static final int TIMEOUT_MILLIS = 10_000;
 
   record Step(String name, String why) {}
-
-  /// @param status 0 if the member does not answer
-  record Response(int status, String body) {}
 
   /// The flags that turn these reports on.
   List<String> flags() {
@@ -66,34 +59,20 @@ record HealingReports(Node node, int metricsPort) {
   /// @param why a part of the reason
   void await(String step, String why) {
     for (Path file : List.of(node.log(), auditLog())) {
-      Await.until(
+      Await.slowly(
           file + " has the step " + step + ": " + why,
           () -> stepsIn(file).stream().anyMatch(each -> each.name().equals(step) && each.why().contains(why)));
     }
     String series = "kvorum_healing_steps_total{step=\"" + step + "\"}";
-    Await.until(node + " counts " + series, () -> metric(series) > 0);
+    Await.slowly(node + " counts " + series, () -> metric(series) > 0);
   }
 
   /// NaN if the member does not answer, or has no such series.
   double metric(String series) {
-    return get("/metrics").body().lines()
-        .filter(line -> line.startsWith(series + " "))
-        .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
-        .findAny()
-        .orElse(Double.NaN);
+    return Http.metric(metricsUrl(), series);
   }
 
-  Response get(String path) {
-    try {
-      var connection = (HttpURLConnection) URI.create(metricsUrl() + path).toURL().openConnection(Proxy.NO_PROXY);
-      connection.setConnectTimeout(TIMEOUT_MILLIS);
-      connection.setReadTimeout(TIMEOUT_MILLIS);
-      int status = connection.getResponseCode();
-      try (InputStream body = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
-        return new Response(status, body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8));
-      }
-    } catch (IOException e) {
-      return new Response(0, e.toString());
-    }
+  Http.Response get(String path) {
+    return Http.get(metricsUrl() + path);
   }
 }

@@ -28,7 +28,6 @@ final class HistoryWindow implements AutoCloseable {
   private final ClientThreads askers = new ClientThreads();
   private final ClientThreads listeners = new ClientThreads();
   private final List<Watcher> watchers = new ArrayList<>();
-  private volatile boolean isWatching = true;
 
   /// Deletes the keys of earlier windows, and starts the clients.
   ///
@@ -40,12 +39,12 @@ final class HistoryWindow implements AutoCloseable {
         DeleteRangeRequest.newBuilder().setKey(key(ALL_WINDOWS)).setRangeEnd(Watcher.endOf(ALL_WINDOWS)).build();
     long revision = untilAnswered(() -> new History().delete(JUDGE, node, earlier, 5_000)).revision();
     for (int i = 0; i < KEY_CLIENTS; i++) {
-      askers.repeat("requests", PAUSE, new KeyClient(i, prefix, members.cluster(), history, random.split())::step);
+      askers.repeat("requests", PAUSE, new KeyClient(i, prefix, members, history, random.split())::step);
     }
     for (int i = 0; i < WATCHERS; i++) {
-      Watcher watcher = new Watcher("watcher" + i, prefix, revision, members.cluster(), random.split());
+      Watcher watcher = new Watcher("watcher" + i, prefix, revision, members, random.split());
       watchers.add(watcher);
-      listeners.repeat("watches", PAUSE, () -> watcher.follow(() -> isWatching));
+      listeners.repeat("watches", PAUSE, () -> watcher.follow(listeners::isOpen));
     }
   }
 
@@ -61,7 +60,6 @@ final class HistoryWindow implements AutoCloseable {
         untilAnswered(() -> history.put(JUDGE, node, last.setValue(history.freshValue(JUDGE)).build(), 5_000))
             .revision();
     Await.until("watchers get revision " + end, () -> watchers.stream().allMatch(each -> each.seen() >= end));
-    isWatching = false;
     listeners.finish();
     return PrefixRevisions.judge(history.operations(), watchers.stream().map(Watcher::watching).toList(), end);
   }
@@ -71,14 +69,11 @@ final class HistoryWindow implements AutoCloseable {
   }
 
   private Answer untilAnswered(Supplier<@Nullable Answer> request) {
-    Answer[] answer = new Answer[1];
-    Await.until(node + " answers", () -> (answer[0] = request.get()) != null);
-    return answer[0];
+    return Await.value(node + " answers", request::get);
   }
 
   @Override
   public void close() {
-    isWatching = false;
     askers.close();
     listeners.close();
   }

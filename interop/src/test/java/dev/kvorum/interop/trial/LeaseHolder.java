@@ -29,6 +29,7 @@ final class LeaseHolder {
   /// 0 before it is granted. An id whose grant was not answered is not used again.
   private volatile long lease;
   private long tried;
+  private long dueNanos = System.nanoTime();
   private volatile boolean held;
 
   LeaseHolder(int number, int ttlSeconds, Cluster cluster, History history, SplittableRandom random) {
@@ -48,8 +49,15 @@ final class LeaseHolder {
     return held;
   }
 
-  /// Sees to it that the lease lives on. @return how long until it must do so again
-  long stepNanos() throws InterruptedException {
+  /// Grants or renews the lease, if that is due.
+  void step() throws InterruptedException {
+    if (System.nanoTime() - dueNanos >= 0) {
+      dueNanos = System.nanoTime() + stepNanos();
+    }
+  }
+
+  /// @return the time until the next step
+  private long stepNanos() throws InterruptedException {
     List<Node> up = cluster.up();
     if (up.isEmpty()) {
       return 50_000_000;

@@ -9,15 +9,14 @@ import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.client.Memory.KeyHash;
 import dev.kvorum.sim.model.Answer;
 import dev.kvorum.testing.Await;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.stream.Stream;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Clients of a cluster that go on whatever happens to it: some read and write, some hold leases, some watch. In the
 /// end [#judge] says whether the members have kept their promises to all of them.
@@ -40,14 +39,11 @@ final class Load implements AutoCloseable {
   private final History history = new History();
   private final List<Watcher> watchers = new ArrayList<>();
   private final List<LeaseHolder> leases = new ArrayList<>();
-  /// Platform threads, because busy virtual threads of stalled clients would delay the renewals.
-  private final ExecutorService threads = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
-  private final List<Future<?>> askers = new ArrayList<>();
-  private final List<Future<?>> probes = new ArrayList<>();
+  private final ClientThreads askers = new ClientThreads();
+  private final List<CompletableFuture<?>> probes = new ArrayList<>();
+
   /// Watchers and lease holders, which run until the last keys have been read.
-  private final List<Future<?>> stayers = new ArrayList<>();
-  private volatile boolean asking = true;
-  private volatile boolean staying = true;
+  private final ClientThreads stayers = new ClientThreads();
 
   private Load(Cluster cluster) {
     this.cluster = cluster;
@@ -59,13 +55,24 @@ final class Load implements AutoCloseable {
   static Load begin(Cluster cluster, SplittableRandom random, int ttlSeconds) {
     Load load = new Load(cluster);
     for (int i = 0; i < KEY_CLIENTS; i++) {
-      load.begin(new KeyClient(i, "", cluster, load.history, random.split()), random.split());
+      KeyClient client = new KeyClient(i, "", cluster, load.history, random.split());
+      SplittableRandom pauses = random.split();
+      load.askers.repeatStrictly(
+          "requests",
+          () -> {
+            client.step();
+            Await.pause(pauses.nextLong(2 * PAUSE_NANOS));
+          });
     }
     for (int i = 0; i < LEASES; i++) {
-      load.begin(new LeaseHolder(FIRST_LEASE + i, ttlSeconds, cluster, load.history, random.split()));
+      LeaseHolder holder = new LeaseHolder(FIRST_LEASE + i, ttlSeconds, cluster, load.history, random.split());
+      load.leases.add(holder);
+      load.stayers.repeat("renewals", Duration.ofNanos(PAUSE_NANOS), holder::step);
     }
     for (int i = 0; i < WATCHERS; i++) {
-      load.begin(new Watcher("watcher" + i, "", 1, cluster, random.split()));
+      Watcher watcher = new Watcher("watcher" + i, "", 1, cluster, random.split());
+      load.watchers.add(watcher);
+      load.stayers.repeatStrictly("watches", () -> watcher.follow(load.stayers::isOpen));
     }
     Await.until("each lease holds its key", () -> load.leases.stream().allMatch(LeaseHolder::isHolding));
     return load;
@@ -74,45 +81,6 @@ final class Load implements AutoCloseable {
   /// Other clients must record their writes here.
   History history() {
     return history;
-  }
-
-  private void begin(KeyClient client, SplittableRandom pauses) {
-    askers.add(
-        threads.submit(
-            () -> {
-              while (asking) {
-                client.step();
-                Await.pause(pauses.nextLong(2 * PAUSE_NANOS));
-              }
-            }));
-  }
-
-  private void begin(LeaseHolder holder) {
-    leases.add(holder);
-    stayers.add(
-        threads.submit(
-            () -> {
-              long next = System.nanoTime();
-              while (staying) {
-                if (System.nanoTime() >= next) {
-                  next = System.nanoTime() + holder.stepNanos();
-                }
-                Await.pause(PAUSE_NANOS);
-              }
-              return null;
-            }));
-  }
-
-  private void begin(Watcher watcher) {
-    watchers.add(watcher);
-    stayers.add(
-        threads.submit(
-            () -> {
-              while (staying) {
-                watcher.follow(() -> staying);
-              }
-              return null;
-            }));
   }
 
   /// Writes again and again until one is acknowledged that was asked for after now.
@@ -130,13 +98,13 @@ final class Load implements AutoCloseable {
       if (!up.isEmpty()) {
         Node node = up.get(i % up.size());
         PutRequest put = PutRequest.newBuilder().setKey(key).setValue(history.freshValue(PROBER)).build();
-        probes.add(
-            threads.submit(
-                () -> {
-                  if (history.put(PROBER, node, put, 2_000) != null) {
-                    servedNanos.complete(System.nanoTime());
-                  }
-                }));
+        Runnable probe =
+            () -> {
+              if (history.put(PROBER, node, put, 2_000) != null) {
+                servedNanos.complete(System.nanoTime());
+              }
+            };
+        probes.add(CompletableFuture.runAsync(probe, Thread.ofPlatform().daemon()::start));
       }
       Await.pause(Math.max(PROBE_PAUSE_NANOS, (System.nanoTime() - begunNanos) / 20));
     }
@@ -145,11 +113,7 @@ final class Load implements AutoCloseable {
 
   /// Lets clients go on for about that long, and fails at once when one of them has found something.
   void goOn(long nanos) {
-    long until = System.nanoTime() + nanos;
-    while (System.nanoTime() < until) {
-      requireNothingFound();
-      Await.pause(10_000_000);
-    }
+    ClientThreads.goOn(nanos, this::requireNothingFound);
   }
 
   /// Lets clients go on until they have written so many times more.
@@ -164,38 +128,19 @@ final class Load implements AutoCloseable {
   }
 
   private void requireNothingFound() {
-    Stream.concat(askers.stream(), stayers.stream()).filter(Future::isDone).forEach(Load::rethrow);
-  }
-
-  /// Waits for the end of a client, and fails as it did.
-  private static void rethrow(Future<?> client) {
-    try {
-      client.get();
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof Finding.Found found) {
-        throw found;
-      }
-      throw new IllegalStateException("a client has failed", e.getCause());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", e);
-    }
+    askers.requireNothingFound();
+    stayers.requireNothingFound();
   }
 
   /// Reads all there is, through a member that answers.
   private Answer.Ranged everything() {
     ByteString all = ByteString.copyFrom(new byte[] {0});
     RangeRequest range = RangeRequest.newBuilder().setKey(all).setRangeEnd(all).build();
-    Answer[] answer = new Answer[1];
-    Await.until(
-        "somebody tells all keys",
-        () -> {
-          for (Node node : cluster.up()) {
-            answer[0] = answer[0] == null ? history.range(JUDGE, node, range, 5_000) : answer[0];
-          }
-          return answer[0] != null;
-        });
-    return (Answer.Ranged) answer[0];
+    Function<Node, @Nullable Answer> read = node -> history.range(JUDGE, node, range, 5_000);
+    return (Answer.Ranged)
+        Await.value(
+            "a member returns all keys",
+            () -> cluster.up().stream().map(read).filter(Objects::nonNull).findFirst().orElse(null));
   }
 
   /// All keys once nothing changes them any more, and the watchers know all of it.
@@ -214,24 +159,22 @@ final class Load implements AutoCloseable {
   /// Requires that all members have the same keys, while clients go on.
   void requireEqualMembers() {
     requireNothingFound();
-    var _ = Verdict.equalHashes(cluster, everything().revision());
+    cluster.requireEqualHashes(everything().revision());
   }
 
   /// Ends the clients, all members being up, and judges what they heard.
   ///
   /// @throws Finding.Found when a promise was broken
   Verdict judge() {
-    asking = false;
-    askers.forEach(Load::rethrow);
-    probes.forEach(Load::rethrow);
+    askers.finish();
+    probes.forEach(CompletableFuture::join);
     Answer.Ranged end = lastRevision();
     for (LeaseHolder lease : leases) {
       if (end.kvs().stream().noneMatch(kv -> kv.key().toUtf8().equals(lease.key().toStringUtf8()))) {
         throw new Finding.Found("leases live", lease.key().toStringUtf8() + " is gone, though its lease was renewed");
       }
     }
-    staying = false;
-    stayers.forEach(Load::rethrow);
+    stayers.finish();
     List<KeyHash> hashes = Verdict.equalHashes(cluster, end.revision());
     return Verdict.of(
         history.operations(),
@@ -242,8 +185,7 @@ final class Load implements AutoCloseable {
 
   @Override
   public void close() {
-    asking = false;
-    staying = false;
-    threads.shutdownNow();
+    askers.close();
+    stayers.close();
   }
 }

@@ -31,7 +31,7 @@ final class Logins {
 
   /// Waits until the member accepts root's password, and then makes the node's own channel root's.
   static Channel awaitRoot(Node node) {
-    Await.until(
+    Await.slowly(
         node + " accepts root's password",
         () -> {
           node.requireNotEnded();
@@ -39,7 +39,6 @@ final class Logins {
             node.logIn("root", PASSWORD);
             return true;
           } catch (StatusRuntimeException _) {
-            Await.pause(50_000_000);
             return false;
           }
         });

@@ -1,5 +1,6 @@
 package dev.kvorum.interop.trial;
 
+import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.Program;
 import dev.kvorum.rig.RigException;
 import dev.kvorum.sim.Finding;
@@ -8,15 +9,13 @@ import dev.kvorum.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.SplittableRandom;
-import java.util.stream.Stream;
 
 /// What `bin/trial` starts, with the repository as first argument.
 final class Main {
   private Main() {}
 
-  public static void main(String[] arguments) throws IOException {
+  public static void main(String[] arguments) throws IOException, InterruptedException {
     Options options = Arguments.readOrExit(arguments, Options.usage(), Options::parse);
     System.out.println("seed " + options.seed());
     boolean isWell = true;
@@ -26,7 +25,7 @@ final class Main {
     System.exit(isWell ? 0 : 1);
   }
 
-  private static boolean isWell(Options options, Program program) throws IOException {
+  private static boolean isWell(Options options, Program program) throws IOException, InterruptedException {
     Files.createDirectories(options.directory());
     Path directory = Files.createTempDirectory(options.directory(), options.kind().word() + "-");
     Trial.Stage stage =
@@ -42,20 +41,12 @@ final class Main {
             options.tools());
     try {
       System.out.printf("%s, %d members: %s%n", program, options.members(), options.kind().trial.run(stage));
-      delete(directory);
+      Commands.delete(directory);
       return true;
     } catch (Finding.Found | RigException | Await.Timeout e) {
       System.out.printf("%s, %d members: FOUND: %s%n", program, options.members(), e.getMessage());
       System.out.println("  logs and data: " + directory);
       return false;
-    }
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> paths = Files.walk(directory)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
     }
   }
 }

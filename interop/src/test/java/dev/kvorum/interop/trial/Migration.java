@@ -2,7 +2,6 @@ package dev.kvorum.interop.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
 import dev.kvorum.testing.Await;
@@ -21,14 +20,12 @@ final class Migration {
   private static final int WRITES_FOR_SNAPSHOT = 150;
 
   private final AllFeaturesCluster members;
-  private final Cluster cluster;
   private final Load load;
   private final Map<Long, Boolean> membership;
   private final long alarmingSteps;
 
   Migration(AllFeaturesCluster members, Load load) {
     this.members = members;
-    this.cluster = members.cluster();
     this.load = load;
     this.membership = new HashMap<>(members.membership());
     this.alarmingSteps = countAlarmingSteps();
@@ -39,7 +36,7 @@ final class Migration {
     DoctorRun doctor = members.doctor();
     assertThat(doctor.codes()).as(doctor.output()).isEmpty();
 
-    Node replica = cluster.nodes().getLast();
+    Node replica = members.nodes().getLast();
     String replicaId = Long.toHexString(replica.id());
     assertThat(doctor.output()).contains("Remove member " + replica.name() + " (" + replicaId + ")");
     members.removeReplica(replica);
@@ -57,7 +54,7 @@ final class Migration {
       boolean isMixed = !node.equals(members.voters().getLast());
       assertThat(doctor.codes()).as(doctor.output()).isEqualTo(isMixed ? findings : List.of());
     }
-    new FeatureUse(members, load).putUntilAcknowledged(cluster.leader(), AllFeaturesCluster.LIMITED_PREFIX + "2nd", 0);
+    new FeatureUse(members, load).putUntilAcknowledged(members.leader(), AllFeaturesCluster.LIMITED_PREFIX + "2nd", 0);
   }
 
   void moveForward() {
@@ -83,7 +80,7 @@ final class Migration {
           node.stop();
           load.awaitWrites(needsSnapshot ? WRITES_FOR_SNAPSHOT : 10);
           members.start(node, program, change);
-          return !needsSnapshot || node.output().contains(AllFeaturesCluster.SNAPSHOT_APPLIED);
+          return !needsSnapshot || node.output().contains(Node.SNAPSHOT_APPLIED);
         });
     members.etcdctl("endpoint health --cluster");
     lead(node);
@@ -94,7 +91,7 @@ final class Migration {
   /// A member that has just got a snapshot lacks the entries that the leader has not shipped yet.
   private void lead(Node node) {
     members.awaitBackup();
-    cluster.lead(node);
+    members.lead(node);
     members.awaitBackup();
   }
 

@@ -34,7 +34,7 @@ final class NoisyClients implements AutoCloseable {
   /// Writes what the stalled ranges read.
   static void prepare(Node node) {
     for (int key = 0; key < LARGE_KEYS; key++) {
-      put(node, StalledClients.PREFIX + key, LARGE_VALUE_BYTES);
+      node.put(StalledClients.PREFIX + key, LARGE_VALUE_BYTES);
     }
   }
 
@@ -53,7 +53,7 @@ final class NoisyClients implements AutoCloseable {
           new StalledClients(node.clientPort(), node.token(), stalls.getLast(), STALLED_PER_GROUP, random.nextBoolean())
               ::close);
     }
-    threads.repeat("events", Duration.ofMillis(200), () -> put(node, StalledClients.PREFIX + "events", 100_000));
+    threads.repeat("events", Duration.ofMillis(200), () -> node.put(StalledClients.PREFIX + "events", 100_000));
     return "stalled " + stalls;
   }
 
@@ -76,10 +76,6 @@ final class NoisyClients implements AutoCloseable {
           }
         });
     return "a flood";
-  }
-
-  private static void put(Node node, String key, int bytes) {
-    var _ = KVGrpc.newBlockingStub(node.channel()).withDeadlineAfter(10, TimeUnit.SECONDS).put(request(key, bytes));
   }
 
   private static PutRequest request(String key, int bytes) {

@@ -68,9 +68,9 @@ final class Partitions implements Trial {
   private static long suffer(Fault fault, Network network, Cluster cluster, Load load, SplittableRandom random) {
     Node leader = cluster.leader();
     switch (fault) {
-      case APART -> cutOff(network, cluster, leader, true, true);
-      case MUTE -> cutOff(network, cluster, leader, true, false);
-      case DEAF -> cutOff(network, cluster, leader, false, true);
+      case APART -> network.cut(leader, cluster.allExcept(leader));
+      case MUTE -> cluster.allExcept(leader).forEach(other -> network.cut(leader.host(), other.host()));
+      case DEAF -> cluster.allExcept(leader).forEach(other -> network.cut(other.host(), leader.host()));
       case LOSSY -> network.lose(10);
       case NARROW -> network.narrow();
       case LATE -> {
@@ -88,7 +88,7 @@ final class Partitions implements Trial {
   private static long flap(Network network, Cluster cluster, Node leader, Load load, SplittableRandom random) {
     long outageNanos = 0;
     for (int i = 0; i < FLAPS; i++) {
-      cutOff(network, cluster, leader, true, true);
+      network.cut(leader, cluster.allExcept(leader));
       Executor later = CompletableFuture.delayedExecutor(random.nextLong(1_200_000_000L), TimeUnit.NANOSECONDS);
       CompletableFuture<Void> healed = CompletableFuture.runAsync(network::heal, later);
       try {
@@ -99,16 +99,5 @@ final class Partitions implements Trial {
       load.goOn(random.nextLong(300_000_000L));
     }
     return outageNanos;
-  }
-
-  private static void cutOff(Network network, Cluster cluster, Node leader, boolean isMute, boolean isDeaf) {
-    for (Node other : cluster.nodes()) {
-      if (other != leader && isMute) {
-        network.cut(leader.host(), other.host());
-      }
-      if (other != leader && isDeaf) {
-        network.cut(other.host(), leader.host());
-      }
-    }
   }
 }

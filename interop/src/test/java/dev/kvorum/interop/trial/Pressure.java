@@ -1,12 +1,11 @@
 package dev.kvorum.interop.trial;
 
-import dev.kvorum.interop.SelfSigned;
 import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.RigException;
+import dev.kvorum.rig.TlsFiles;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.testing.Await;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,16 +15,11 @@ import java.util.SplittableRandom;
 /// Each of the consecutive seeds draws a [PressureMix] for one [PressureRun], and prints one line.
 final class Pressure implements Trial {
   @Override
-  public String run(Stage stage) {
+  public String run(Stage stage) throws IOException, InterruptedException {
     if (stage.members() != 3) {
       throw new IllegalArgumentException("this trial takes three members");
     }
-    SelfSigned certificate;
-    try {
-      certificate = SelfSigned.create(stage.directory());
-    } catch (Exception e) {
-      throw new IllegalStateException("no certificate could be created", e);
-    }
+    TlsFiles certificate = TlsFiles.selfSigned(stage.directory());
     List<Long> failed = new ArrayList<>();
     for (int i = 0; i < stage.times(); i++) {
       if (!passes(stage, stage.seed() + i, certificate)) {
@@ -39,7 +33,8 @@ final class Pressure implements Trial {
         .formatted(stage.times(), WellBehavedClient.STEP_LIMIT.toSeconds());
   }
 
-  private static boolean passes(Stage stage, long seed, SelfSigned certificate) {
+  private static boolean passes(Stage stage, long seed, TlsFiles certificate)
+      throws IOException, InterruptedException {
     PressureMix mix = PressureMix.draw(seed, stage.conditions());
     Path directory = stage.directory().resolve("seed-" + seed);
     long begun = System.nanoTime();
@@ -55,14 +50,9 @@ final class Pressure implements Trial {
       System.out.printf(
           "seed %d %s in %.0f s, peak %d MiB of %s; %s%n",
           seed, isWell ? "ok" : "FAILED", (System.nanoTime() - begun) / 1e9, run.peakBytes() >> 20, mix, result);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
     }
     if (isWell) {
-      Commands.run("rm", "-r", directory.toString());
+      Commands.delete(directory);
     }
     return isWell;
   }

@@ -1,6 +1,5 @@
 package dev.kvorum.interop.trial;
 
-import dev.kvorum.interop.SelfSigned;
 import dev.kvorum.interop.trial.PressureMix.Fault;
 import dev.kvorum.interop.trial.PressureMix.FollowerDown;
 import dev.kvorum.interop.trial.PressureMix.LargeValues;
@@ -8,7 +7,6 @@ import dev.kvorum.interop.trial.PressureMix.Phase;
 import dev.kvorum.interop.trial.PressureMix.SlowFollower;
 import dev.kvorum.interop.trial.PressureMix.Stalled;
 import dev.kvorum.interop.trial.PressureMix.StoreFault;
-import dev.kvorum.rig.AnonymousPeak;
 import dev.kvorum.rig.ClientPort;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Host;
@@ -17,9 +15,9 @@ import dev.kvorum.rig.Program;
 import dev.kvorum.rig.RigException;
 import dev.kvorum.rig.Stall;
 import dev.kvorum.rig.StalledClients;
+import dev.kvorum.rig.TlsFiles;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.testing.Await;
-import dev.kvorum.testing.Ports;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,12 +45,11 @@ final class PressureRun implements AutoCloseable {
 
   private final PressureMix mix;
   private final @Nullable FaultyStore store;
-  private final SelfSigned certificate;
+  private final TlsFiles certificate;
   private final Cluster cluster;
   /// Where the stalled and the well-behaved clients connect. All other clients use the plain port, because the
   /// trial's JVM encrypts too slowly for their large values.
   private final Map<Node, ClientPort> ports = new HashMap<>();
-  private final List<AnonymousPeak> peaks = new ArrayList<>();
   /// What ends each phase in progress.
   private final Map<Phase, Runnable> active = new IdentityHashMap<>();
   /// Of the well-behaved clients. They do not end the run.
@@ -68,7 +65,7 @@ final class PressureRun implements AutoCloseable {
     }
   }
 
-  PressureRun(PressureMix mix, Path directory, SelfSigned certificate) throws IOException, InterruptedException {
+  PressureRun(PressureMix mix, Path directory, TlsFiles certificate) throws IOException, InterruptedException {
     this.mix = mix;
     this.certificate = certificate;
     Path objects = directory.resolve("store");
@@ -98,9 +95,9 @@ final class PressureRun implements AutoCloseable {
   /// @throws Finding.Found when a promise was broken
   String run(List<Program> programs, SplittableRandom random) {
     cluster.found(programs, this::prepare);
-    cluster.nodes().forEach(node -> peaks.add(new AnonymousPeak(node.pid())));
+    cluster.nodes().forEach(Node::trackMemory);
     Node leader = cluster.leader();
-    List<Node> followers = cluster.nodes().stream().filter(node -> node != leader).toList();
+    List<Node> followers = cluster.allExcept(leader);
     Roles roles = new Roles(leader, followers.getFirst(), followers.getLast());
     try (Load load = Load.begin(cluster, random, LOAD_TTL_SECONDS)) {
       for (int key = 0; key < LargeWriters.KEYS; key++) {
@@ -110,7 +107,7 @@ final class PressureRun implements AutoCloseable {
       cluster.nodes().forEach(node -> putLarge(node, load.history(), 0));
       Verdict verdict = load.judge();
       requireMembersWell();
-      long snapshots = roles.slow().logged("\"applied snapshot\"");
+      long snapshots = roles.slow().logged(Node.SNAPSHOT_APPLIED);
       String seen =
           "%,d stalled, %d MB of large values, %d snapshots installed, longest step %.1f s; %s"
               .formatted(stalledClients, largeBytes / 1_000_000, snapshots, longestStepNanos / 1e9, verdict);
@@ -128,13 +125,8 @@ final class PressureRun implements AutoCloseable {
     node.peerRelay();
     ports.put(node, node.listenPort());
     if (mix.hasTls()) {
-      ClientPort secure = new ClientPort(node.host().address(), Ports.reserve(), true);
-      node.addFlags(
-          List.of(
-              "--cert-file=" + certificate.certificate(),
-              "--key-file=" + certificate.privateKey(),
-              "--listen-client-urls=" + node.listenPort().url() + "," + secure.url()));
-      ports.put(node, secure);
+      node.addFlags(certificate.flags("--"));
+      ports.put(node, node.addClientTlsPort());
     }
   }
 
@@ -210,10 +202,7 @@ final class PressureRun implements AutoCloseable {
       }
       case FollowerDown _ -> {
         slow.kill();
-        yield () -> {
-          slow.start();
-          peaks.add(new AnonymousPeak(slow.pid()));
-        };
+        yield slow::start;
       }
       case StoreFault _ -> Objects.requireNonNull(store).stall();
     };
@@ -236,7 +225,7 @@ final class PressureRun implements AutoCloseable {
 
   /// The most anonymous resident memory that any member has had.
   long peakBytes() {
-    return peaks.stream().mapToLong(AnonymousPeak::bytes).max().orElse(0);
+    return cluster.nodes().stream().mapToLong(Node::anonymousPeakBytes).max().orElse(0);
   }
 
   @Override
@@ -245,7 +234,6 @@ final class PressureRun implements AutoCloseable {
     try (cluster;
         FaultyStore _ = store) {
       active.values().forEach(Runnable::run);
-      peaks.forEach(AnonymousPeak::close);
     }
   }
 }

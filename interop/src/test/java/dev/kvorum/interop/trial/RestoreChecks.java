@@ -33,7 +33,7 @@ record RestoreChecks(Trial.Stage stage, BackupTool tool) {
         channel.shutdownNow();
       }
     }
-    Commands.run("rm", "-r", data.toString());
+    Commands.delete(data);
   }
 
   /// @param expected without a short lease

@@ -23,7 +23,7 @@ record RestoredCluster(Cluster cluster, BackupTool tool) {
   /// @param ancestor the name of the old cluster's history
   void check(ServedState last, String ancestor) throws IOException {
     Map<String, String> before = tool.store().objects();
-    cluster.nodes().forEach(HealingCluster::deleteData);
+    cluster.nodes().forEach(Node::deleteData);
     cluster.nodes().parallelStream().forEach(node -> tool.restoreLatest(node, cluster));
     cluster.nodes().forEach(Node::start);
     for (Node node : cluster.nodes()) {
@@ -35,7 +35,7 @@ record RestoredCluster(Cluster cluster, BackupTool tool) {
     }
     new RandomRequests(cluster.leader(), new SplittableRandom(0)).putLarge("after the restore", 1);
     BackupFaults.awaitShipped(cluster);
-    cluster.nodes().forEach(Node::kill);
+    cluster.kill();
 
     Map<String, String> after = tool.store().objects();
     List<String> histories = after.keySet().stream().map(name -> name.replaceFirst("/.*", "")).distinct().toList();

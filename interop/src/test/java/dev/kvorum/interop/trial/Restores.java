@@ -3,7 +3,6 @@ package dev.kvorum.interop.trial;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Commands;
-import dev.kvorum.rig.Host;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
 import dev.kvorum.sim.Finding;
@@ -11,6 +10,7 @@ import dev.kvorum.sim.client.Memory.KeyHash;
 import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// A snapshot, saved by etcdctl from a cluster in use and restored by etcdutl for each member of a new one, is served
 /// by that.
@@ -28,8 +28,7 @@ final class Restores implements Trial {
       load.goOn(500_000_000L);
       judged = load.judge().toString();
     }
-    try (Cluster restored =
-        new Cluster(stage.directory().resolve("new"), stage.conditions(), List.of(), _ -> Host.LOOPBACK)) {
+    try (Cluster restored = new Cluster(stage.directory().resolve("new"), stage.conditions())) {
       restored.found(programs, node -> restore(stage.tool("etcdutl"), snapshot, node, restored));
       // only now: it writes to the file, which then does not fit its checksum any more
       requireSame(restored, Commands.run(stage.tool("etcdutl").toString(), "hashkv", snapshot));
@@ -39,15 +38,8 @@ final class Restores implements Trial {
   }
 
   static void restore(Path etcdutl, String snapshot, Node node, Cluster cluster) {
-    Commands.run(
-        etcdutl.toString(),
-        "snapshot",
-        "restore",
-        snapshot,
-        "--name=" + node.name(),
-        "--data-dir=" + node.data(),
-        "--initial-cluster=" + cluster.initialCluster(),
-        "--initial-advertise-peer-urls=" + node.peerUrl());
+    Stream<String> command = Stream.of(etcdutl.toString(), "snapshot", "restore", snapshot);
+    Commands.run(Stream.concat(command, cluster.restoreFlags(node).stream()).toList());
   }
 
   /// @param hash as etcdutl prints that of the snapshot: the hash, and the revision it was taken at

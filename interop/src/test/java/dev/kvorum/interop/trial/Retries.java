@@ -1,9 +1,10 @@
 package dev.kvorum.interop.trial;
 
 import dev.kvorum.client.RequestException;
-import dev.kvorum.sim.Finding;
 import dev.kvorum.testing.Await;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 
 /// Requests of the Java client that can be repeated safely.
@@ -13,18 +14,21 @@ final class Retries {
 
   private Retries() {}
 
-  /// @throws Finding.Found if all attempts fail
+  /// @throws Await.Timeout if all attempts fail
   static <T> T untilAnswered(String what, Supplier<T> request) {
-    long deadline = System.nanoTime() + LIMIT.toNanos();
-    while (true) {
-      try {
-        return request.get();
-      } catch (RequestException e) {
-        if (System.nanoTime() - deadline > 0) {
-          throw new Finding.Found("serves", what + " has failed for " + LIMIT.toSeconds() + " s: " + e);
-        }
-        Await.pause(100_000_000);
-      }
-    }
+    List<T> results = new ArrayList<>();
+    String[] error = {""};
+    Await.slowly(
+        () -> what + "; the last error: " + error[0],
+        LIMIT,
+        () -> {
+          try {
+            return results.add(request.get());
+          } catch (RequestException e) {
+            error[0] = e.toString();
+            return false;
+          }
+        });
+    return results.getFirst();
   }
 }

@@ -4,6 +4,7 @@ import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Conditions;
 import dev.kvorum.rig.Host;
 import dev.kvorum.rig.Program;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -32,10 +33,15 @@ interface Trial {
       Program program,
       @Nullable Program etcd,
       @Nullable Path tools) {
-
     /// The server on trial, once for each member.
     List<Program> programs() {
       return Collections.nCopies(members, program);
+    }
+
+    void requireThreeMembers() {
+      if (members < 3) {
+        throw new IllegalArgumentException("this trial takes at least three members");
+      }
     }
 
     /// A cluster without members.
@@ -66,6 +72,7 @@ interface Trial {
 
   /// @return what was seen, in one line
   /// @throws dev.kvorum.sim.Finding.Found when a promise was broken
-  /// @throws dev.kvorum.rig.RigException when a member has ended, or has not reacted in time
-  String run(Stage stage);
+  /// @throws dev.kvorum.rig.RigException when a member has ended, or the members differ
+  /// @throws dev.kvorum.testing.Await.Timeout when a member has not reacted in time
+  String run(Stage stage) throws IOException, InterruptedException;
 }

@@ -1,5 +1,6 @@
 package dev.kvorum.interop.trial;
 
+import dev.kvorum.api.etcdserverpb.HashKVResponse;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.Event;
 import dev.kvorum.env.Bytes;
@@ -34,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 /// @param acknowledged operations that were answered
 /// @param open writes that were not
 record Verdict(int acknowledged, int open, long revision) {
-
   /// @param operations with an answer at `revision`, because the order ends with the last answered operation
   /// @param watchings of all keys from the beginning to `revision`, the last
   /// @throws Finding.Found when a promise was broken
@@ -68,19 +68,13 @@ record Verdict(int acknowledged, int open, long revision) {
     return new Verdict(acknowledged, operations.size() - acknowledged, revision);
   }
 
-  /// The HashKV of each member at `revision`.
-  ///
-  /// @throws Finding.Found if they differ
+  /// The HashKV of each member at `revision`, for the model. They must be equal.
   static List<KeyHash> equalHashes(Cluster cluster, long revision) {
     List<KeyHash> hashes = new ArrayList<>();
-    cluster
-        .hashes(revision)
-        .forEach(
-            (node, hash) ->
-                hashes.add(
-                    new KeyHash(node.toString(), hash.getHashRevision(), hash.getCompactRevision(), hash.getHash())));
-    if (hashes.stream().mapToInt(KeyHash::hash).distinct().count() > 1) {
-      throw new Finding.Found("members agree", "they hash their keys to " + hashes);
+    for (var member : cluster.requireEqualHashes(revision).entrySet()) {
+      HashKVResponse hash = member.getValue();
+      String name = member.getKey().toString();
+      hashes.add(new KeyHash(name, hash.getHashRevision(), hash.getCompactRevision(), hash.getHash()));
     }
     return hashes;
   }

@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three processes with a continuous backup lose all their volumes, and start again with the same command lines.
 class VolumeLossTest {
   private static final String ROOT = " --user=root:secret";
-  private static final long POLL_NANOS = 500_000_000;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
@@ -58,7 +57,7 @@ class VolumeLossTest {
       for (int loss = 1; loss <= 2; loss++) {
         Etcdctl.run(first, "put before-loss-" + loss + " kept" + ROOT);
         String keys = Etcdctl.run(first, "get --from-key a" + ROOT);
-        long revision = revision(first);
+        long revision = first.revision();
         awaitBackupOf(revision);
         HealingCluster.restartEmpty(nodes);
 
@@ -68,7 +67,7 @@ class VolumeLossTest {
         healing.awaitHealthy();
         for (Node node : nodes) {
           assertThat(Etcdctl.run(node, "get --from-key a" + ROOT)).isEqualTo(keys);
-          assertThat(revision(node)).isEqualTo(revision + 1_000_000_000);
+          assertThat(node.revision()).isEqualTo(revision + 1_000_000_000);
           assertThat(healing.reports(node).count("founded")).isEqualTo(1);
           assertThat(healing.reports(node).count("damage_found")).isZero();
         }
@@ -102,11 +101,6 @@ class VolumeLossTest {
     }
   }
 
-  private static long revision(Node node) {
-    String fields = Etcdctl.run(node, "get any -w fields" + ROOT);
-    return Long.parseLong(fields.replaceFirst("(?s).*?\"Revision\" : (\\d+).*", "$1"));
-  }
-
   private void awaitBackupOf(long revision) {
     String list = "etcdutl backup list -w json " + url() + " || true";
     await(
@@ -114,13 +108,7 @@ class VolumeLossTest {
         () -> DoctorRun.shell(directory, list).contains("\"toRevision\":" + revision + ","));
   }
 
-  private static void await(String what, BooleanSupplier condition) {
-    Await.until(
-        what,
-        Duration.ofMinutes(5),
-        () -> {
-          Await.pause(POLL_NANOS);
-          return condition.getAsBoolean();
-        });
+  private static void await(String what, Callable<Boolean> condition) {
+    Await.slowly(() -> what, Duration.ofMinutes(5), condition);
   }
 }

@@ -24,9 +24,6 @@ record Walk(Way way) implements Trial {
 
   private static final String[] FLAGS = {"--snapshot-count=100", "--snapshot-catchup-entries=20"};
 
-  /// What a member says that has got a database.
-  private static final String TAKEN_IN = "\"applied snapshot\"";
-
   /// More than the log keeps for lagging followers.
   private static final int WRITES_MISSED = 150;
 
@@ -56,10 +53,8 @@ record Walk(Way way) implements Trial {
       node.stop();
       load.awaitWrites(WRITES_MISSED);
       Node sender = senderFor(next);
-      long before = node.logged(TAKEN_IN);
-      node.exchange(next);
-      node.start();
-      node.awaitReady();
+      long before = node.logged(Node.SNAPSHOT_APPLIED);
+      node.restartAs(next);
       settle(sender, node, before);
     }
 
@@ -83,7 +78,7 @@ record Walk(Way way) implements Trial {
     private void settle(Node sender, Node joined, long databasesBefore) {
       noteMix();
       load.requireEqualMembers();
-      long taken = joined.logged(TAKEN_IN) - databasesBefore;
+      long taken = joined.logged(Node.SNAPSHOT_APPLIED) - databasesBefore;
       databases.merge(sender.program() + " to " + joined.program(), taken, Long::sum);
       for (Program kind : List.of(stage.program(), stage.other())) {
         cluster.nodes().stream().filter(node -> node.program().equals(kind)).findAny().ifPresent(cluster::lead);

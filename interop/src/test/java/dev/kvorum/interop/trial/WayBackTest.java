@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.etcdserverpb.HashKVResponse;
 import dev.kvorum.interop.RealPrograms;
-import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
@@ -71,11 +70,11 @@ class WayBackTest {
     MigrationManual manual = MigrationManual.toRelease();
     SplittableRandom random = new SplittableRandom(seed);
     try (AllFeaturesCluster members = new AllFeaturesCluster(directory)) {
-      members.found(release, manual::change);
+      members.foundVoters(release, manual::change);
       members.awaitBackup();
       members.voters().forEach(Node::kill);
       members.startVoters(SERVER, flags -> flags);
-      try (Load load = Load.begin(members.cluster(), random.split(), LEASE_SECONDS)) {
+      try (Load load = Load.begin(members, random.split(), LEASE_SECONDS)) {
         new FeatureUse(members, load).run(random);
         Migration migration = new Migration(members, load);
         migration.moveBack(release, manual, List.of("quotas-differ"));
@@ -92,9 +91,9 @@ class WayBackTest {
   void aClusterMovesBackToEtcd(long seed) throws Exception {
     SplittableRandom random = new SplittableRandom(seed);
     try (AllFeaturesCluster members = new AllFeaturesCluster(directory)) {
-      members.found(SERVER, flags -> flags);
+      members.foundVoters(SERVER, flags -> flags);
       members.awaitBackup();
-      try (Load load = Load.begin(members.cluster(), random.split(), LEASE_SECONDS)) {
+      try (Load load = Load.begin(members, random.split(), LEASE_SECONDS)) {
         new FeatureUse(members, load).run(random);
         Migration migration = new Migration(members, load);
         List<String> findings = List.of("quotas-differ", "backup-partly-off");
@@ -113,7 +112,7 @@ class WayBackTest {
   @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void aClusterThatHasRestoredItselfMovesBackToVersion020AndToEtcd() throws Exception {
     try (AllFeaturesCluster members = new AllFeaturesCluster(directory)) {
-      members.found(SERVER, flags -> flags);
+      members.foundVoters(SERVER, flags -> flags);
       Node replica = members.addReplica();
       members.etcdctl("put key/restored yes");
       members.awaitBackup();
@@ -132,18 +131,17 @@ class WayBackTest {
     for (Node node : members.voters()) {
       node.stop();
       members.start(node, older, manual::change);
-      members.cluster().lead(node);
+      members.lead(node);
       members.etcdctl("put key/" + older + "/" + node.name() + " yes");
-      var _ = Verdict.equalHashes(members.cluster(), members.revision());
+      members.requireEqualHashes(members.leader().revision());
     }
     assertThat(members.membership()).isEqualTo(membership);
   }
 
   /// Verifies the backup with the `etcdutl` of `program`, and restores the present revision.
   private List<BackupTool.Span> requireRestorable(AllFeaturesCluster members, Program program) {
-    Cluster cluster = members.cluster();
-    long revision = members.revision();
-    HashKVResponse expected = cluster.hashes(revision).values().iterator().next();
+    long revision = members.leader().revision();
+    HashKVResponse expected = members.requireEqualHashes(revision).values().iterator().next();
     members.awaitBackup();
     BackupTool tool = new BackupTool(program.executable().resolveSibling("etcdutl"), members.store());
     List<BackupTool.Span> spans = tool.list();

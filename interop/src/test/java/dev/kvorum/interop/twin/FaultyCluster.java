@@ -3,7 +3,6 @@ package dev.kvorum.interop.twin;
 import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.KVGrpc;
 import dev.kvorum.api.etcdserverpb.PutRequest;
-import dev.kvorum.rig.AnonymousPeak;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Conditions;
 import dev.kvorum.rig.Host;
@@ -19,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /// The three members of one twin, and the fault of a scenario.
@@ -38,7 +36,6 @@ final class FaultyCluster implements AutoCloseable {
   private final Scenario scenario;
   private final Cluster cluster;
   private final List<SlowDisk> disks = new ArrayList<>();
-  private final Map<AnonymousPeak, Node> peaks = new ConcurrentHashMap<>();
   private final CompletableFuture<Duration> downtime = new CompletableFuture<>();
   private volatile Duration restart = Duration.ZERO;
 
@@ -59,22 +56,14 @@ final class FaultyCluster implements AutoCloseable {
     cluster.found(
         Collections.nCopies(MEMBERS, program),
         scenario.fault().hitsLinks() ? node -> node.peerRelay().coverConnectionsOf(node) : _ -> {});
-    cluster.nodes().forEach(this::measureMemory);
-  }
-
-  private void measureMemory(Node node) {
     if (scenario.pressure() != null) {
-      peaks.put(new AnonymousPeak(node.pid()), node);
+      cluster.nodes().forEach(Node::trackMemory);
     }
   }
 
   /// The most anonymous resident memory that any process of the member has had. Only with [Pressure].
   long peakBytes(int member) {
-    return peaks.entrySet().stream()
-        .filter(peak -> peak.getValue().equals(node(member)))
-        .mapToLong(peak -> peak.getKey().bytes())
-        .max()
-        .orElseThrow();
+    return node(member).anonymousPeakBytes();
   }
 
   void electFirstMember() {
@@ -149,7 +138,6 @@ final class FaultyCluster implements AutoCloseable {
     Await.pause(exitNanos + leastDowntime.join().toNanos() - System.nanoTime());
     long startNanos = System.nanoTime();
     targets().forEach(Node::start);
-    targets().forEach(this::measureMemory);
     targets().forEach(node -> node.awaitOutput(Node.READY));
     restart = Duration.ofNanos(System.nanoTime() - startNanos);
     downtime.complete(Duration.ofNanos(System.nanoTime() - exitNanos));
@@ -168,11 +156,10 @@ final class FaultyCluster implements AutoCloseable {
     receiver.peerRelay().throttle(1_000_000);
     receiver.peerRelay().dropConnections();
     receiver.peerRelay().reconnect();
-    Await.until("the leader sends a snapshot", () -> snapshotsBegun() > snapshots);
+    Await.slowly("the leader sends a snapshot", () -> snapshotsBegun() > snapshots);
   }
 
   private long snapshotsBegun() {
-    Await.pause(Load.TICK.toNanos()); // it reads all logs
     return cluster.nodes().stream().mapToLong(node -> node.logged(SNAPSHOT_BEGINS)).sum();
   }
 
@@ -189,7 +176,6 @@ final class FaultyCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    peaks.keySet().forEach(AnonymousPeak::close);
     cluster.close();
   }
 }

@@ -34,7 +34,7 @@ final class Main {
       System.out.println(scenario);
       Path directory = Files.createTempDirectory(options.directory(), "twin-" + scenario.number() + "-");
       if (passes(options.trial(), scenario, directory)) {
-        Commands.run("rm", "-r", directory.toString());
+        Commands.delete(directory);
       } else {
         System.out.printf(
             "  again: bin/trial twin%s --seed %d --scenario %d%n",

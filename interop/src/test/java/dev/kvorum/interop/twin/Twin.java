@@ -10,7 +10,6 @@ import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.mvccpb.KeyValue;
 import dev.kvorum.interop.twin.Activity.Kind;
 import dev.kvorum.rig.Program;
-import dev.kvorum.rig.RigException;
 import dev.kvorum.testing.Await;
 import io.grpc.Channel;
 import io.grpc.Status;
@@ -28,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -234,17 +234,17 @@ final class Twin implements AutoCloseable {
 
   /// Asks the members in turn until one answers.
   private <T> T ask(Function<Channel, T> request) {
-    BooleanSupplier isLate = after(Await.LONG);
-    for (int attempt = 0; ; attempt++) {
-      try {
-        return request.apply(cluster.node(attempt % FaultyCluster.MEMBERS).channel());
-      } catch (StatusRuntimeException e) {
-        if (isLate.getAsBoolean()) {
-          throw new RigException("the cluster in " + directory + " does not serve: " + e.getMessage());
-        }
-        Await.pause(Load.TICK.toNanos());
-      }
-    }
+    AtomicInteger attempts = new AtomicInteger();
+    return Await.value(
+        "the cluster in " + directory + " serves",
+        () -> {
+          try {
+            return request.apply(cluster.node(attempts.getAndIncrement() % FaultyCluster.MEMBERS).channel());
+          } catch (StatusRuntimeException e) {
+            log("a request of the trial has failed: " + e.getMessage());
+            return null;
+          }
+        });
   }
 
   /// After [#play]. Late answers and events can still improve the result.

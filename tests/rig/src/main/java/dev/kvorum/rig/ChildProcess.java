@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// A server that runs as at most one process at a time. All its processes append to one log. A process that still runs
@@ -35,6 +36,7 @@ public class ChildProcess implements AutoCloseable {
   private volatile @Nullable Process process;
   private volatile boolean paused;
   private volatile long logBytesAtLaunch;
+  private volatile @Nullable AnonymousPeak peak;
 
   public ChildProcess(String name, Path log) {
     this.name = name;
@@ -77,6 +79,38 @@ public class ChildProcess implements AutoCloseable {
     return process().pid();
   }
 
+  /// Of the running process and of its descendants.
+  public double cpuSeconds() {
+    return family().mapToDouble(ProcStat::cpuSeconds).sum();
+  }
+
+  /// Of the running process and of its descendants.
+  public long residentBytes() {
+    return family().map(ProcStat::residentBytes).sum();
+  }
+
+  /// The resident memory without mapped files.
+  public long anonymousBytes() {
+    requireNotEnded();
+    return ProcStat.anonymousBytes(pid());
+  }
+
+  private LongStream family() {
+    requireNotEnded();
+    return LongStream.concat(LongStream.of(pid()), process().descendants().mapToLong(ProcessHandle::pid));
+  }
+
+  /// From now on, keeps the highest [#anonymousBytes] of this process and all later ones.
+  public void trackMemory() {
+    peak = new AnonymousPeak(() -> process);
+  }
+
+  /// 0 before [#trackMemory].
+  public long anonymousPeakBytes() {
+    AnonymousPeak tracked = peak;
+    return tracked == null ? 0 : tracked.bytes();
+  }
+
   /// Sends SIGKILL, and waits for the end of the process.
   public void kill() {
     Process running = process;
@@ -84,6 +118,14 @@ public class ChildProcess implements AutoCloseable {
     paused = false;
     if (running != null) {
       awaitEnd(running.destroyForcibly(), Await.LONG);
+    }
+  }
+
+  /// Sends SIGKILL, and does not wait.
+  public void sendKill() {
+    Process running = process;
+    if (running != null) {
+      running.destroyForcibly();
     }
   }
 
@@ -194,6 +236,10 @@ public class ChildProcess implements AutoCloseable {
   @Override
   public void close() {
     kill();
+    AnonymousPeak tracked = peak;
+    if (tracked != null) {
+      tracked.close();
+    }
   }
 
   @Override

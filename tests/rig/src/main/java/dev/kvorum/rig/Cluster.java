@@ -6,7 +6,6 @@ import dev.kvorum.api.etcdserverpb.DowngradeRequest;
 import dev.kvorum.api.etcdserverpb.DowngradeRequest.DowngradeAction;
 import dev.kvorum.api.etcdserverpb.HashKVRequest;
 import dev.kvorum.api.etcdserverpb.HashKVResponse;
-import dev.kvorum.api.etcdserverpb.MaintenanceGrpc;
 import dev.kvorum.api.etcdserverpb.Member;
 import dev.kvorum.api.etcdserverpb.MemberAddRequest;
 import dev.kvorum.api.etcdserverpb.MemberListRequest;
@@ -28,12 +27,13 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The members of one cluster, and what an operator does to it. Closing it ends their processes.
 ///
 /// A method that waits throws an [Await.Timeout] after a time limit.
-public final class Cluster implements AutoCloseable {
+public class Cluster implements AutoCloseable {
   /// The strict check of a change needs all members connected for 5 s, and a new member has to come up first.
   private static final Duration RECONFIGURATION = Duration.ofSeconds(90);
 
@@ -59,6 +59,11 @@ public final class Cluster implements AutoCloseable {
     this.hosts = hosts;
   }
 
+  /// The same on the loopback address.
+  public Cluster(Path directory, Conditions conditions, String... flags) {
+    this(directory, conditions, List.of(flags), _ -> Host.LOOPBACK);
+  }
+
   /// A cluster on this machine's loopback address, serving.
   public static Cluster start(Path directory, List<Program> programs, String... flags) {
     return start(directory, Conditions.NONE, programs, flags);
@@ -66,7 +71,7 @@ public final class Cluster implements AutoCloseable {
 
   /// The same with a distance or a memory limit.
   public static Cluster start(Path directory, Conditions conditions, List<Program> programs, String... flags) {
-    Cluster cluster = new Cluster(directory, conditions, List.of(flags), _ -> Host.LOOPBACK);
+    Cluster cluster = new Cluster(directory, conditions, flags);
     try {
       cluster.found(programs, _ -> {});
     } catch (RuntimeException e) {
@@ -80,13 +85,16 @@ public final class Cluster implements AutoCloseable {
   ///
   /// @param prepare what is to be done for each before it is started
   public void found(List<Program> programs, Consumer<Node> prepare) {
+    define(programs, prepare);
+    nodes.forEach(Node::start);
+    nodes.forEach(Node::awaitReady);
+  }
+
+  /// The same without the start.
+  public void define(List<Program> programs, Consumer<Node> prepare) {
     programs.forEach(program -> nodes.add(next(program)));
     nodes.forEach(prepare);
-    for (Node node : nodes) {
-      configure(node, "new");
-      node.start();
-    }
-    nodes.forEach(Node::awaitReady);
+    nodes.forEach(node -> configure(node, "new"));
   }
 
   /// A member that is not one yet.
@@ -107,6 +115,34 @@ public final class Cluster implements AutoCloseable {
 
   public static String initialCluster(List<Node> nodes) {
     return nodes.stream().map(node -> node.name() + "=" + node.peerUrl()).collect(Collectors.joining(","));
+  }
+
+  /// The flags with which `etcdutl` restores the directory of `node`.
+  public List<String> restoreFlags(Node node) {
+    return Stream.concat(node.identityFlags().stream(), Stream.of("--initial-cluster=" + initialCluster())).toList();
+  }
+
+  public String[] clientUrls() {
+    return nodes.stream().map(Node::clientUrl).toArray(String[]::new);
+  }
+
+  public List<Node> allExcept(Node excluded) {
+    return nodes.stream().filter(node -> !node.equals(excluded)).toList();
+  }
+
+  /// Waits for a leader, and returns the first other member that is up.
+  public Node follower() {
+    return allExcept(leader()).stream().filter(Node::isUp).findFirst().orElseThrow();
+  }
+
+  /// Sends SIGKILL to all members before it waits for any.
+  ///
+  /// @return the `System.nanoTime` of the last signal
+  public long kill() {
+    nodes.forEach(Node::sendKill);
+    long killedNanos = System.nanoTime();
+    nodes.forEach(Node::kill);
+    return killedNanos;
   }
 
   public List<Node> nodes() {
@@ -142,10 +178,7 @@ public final class Cluster implements AutoCloseable {
     MoveLeaderRequest request = MoveLeaderRequest.newBuilder().setTargetID(node.id()).build();
     insist(
         node + " leads",
-        () ->
-            MaintenanceGrpc.newBlockingStub(leader().channel())
-                .withDeadlineAfter(5, TimeUnit.SECONDS)
-                .moveLeader(request),
+        () -> leader().maintenance().withDeadlineAfter(5, TimeUnit.SECONDS).moveLeader(request),
         () -> node.equals(leaderNow()));
   }
 
@@ -186,10 +219,7 @@ public final class Cluster implements AutoCloseable {
     DowngradeRequest request = DowngradeRequest.newBuilder().setAction(action).setVersion(version).build();
     insist(
         "downgrade " + action,
-        () ->
-            MaintenanceGrpc.newBlockingStub(anyUp().channel())
-                .withDeadlineAfter(10, TimeUnit.SECONDS)
-                .downgrade(request),
+        () -> anyUp().maintenance().withDeadlineAfter(10, TimeUnit.SECONDS).downgrade(request),
         () -> {
           StatusResponse status = anyUp().status();
           return status != null && status.getDowngradeInfo().getEnabled() == (action != DowngradeAction.CANCEL);
@@ -236,26 +266,33 @@ public final class Cluster implements AutoCloseable {
         });
   }
 
-  /// The HashKV of each member at `revision`, once the member has come that far.
-  public Map<Node, HashKVResponse> hashes(long revision) {
+  /// Compares the members' HashKV at `revision`, once they have come that far.
+  ///
+  /// @return the response of each member
+  /// @throws RigException if the hashes differ
+  public Map<Node, HashKVResponse> requireEqualHashes(long revision) {
+    return requireEqualHashes(revision, Duration.ofSeconds(10));
+  }
+
+  /// @param limit of one member's call
+  public Map<Node, HashKVResponse> requireEqualHashes(long revision, Duration limit) {
     HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
     Map<Node, HashKVResponse> hashes = new LinkedHashMap<>();
     for (Node node : nodes) {
       insist(
           node + " tells its hash at revision " + revision,
-          () ->
-              hashes.put(
-                  node,
-                  MaintenanceGrpc.newBlockingStub(node.channel())
-                      .withDeadlineAfter(10, TimeUnit.SECONDS)
-                      .hashKV(request)),
+          () -> hashes.put(node, node.maintenance().withDeadlineAfter(limit).hashKV(request)),
           () -> false);
+    }
+    if (hashes.values().stream().mapToInt(HashKVResponse::getHash).distinct().count() > 1) {
+      throw new RigException("the members have different keys: " + hashes);
     }
     return hashes;
   }
 
   @Override
   public void close() {
+    kill();
     nodes.forEach(Node::close);
   }
 }

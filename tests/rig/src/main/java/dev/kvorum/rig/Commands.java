@@ -3,11 +3,22 @@ package dev.kvorum.rig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 
 /// Other programs, run to their end.
 public final class Commands {
   private Commands() {}
+
+  /// The path of a program of the JDK that runs this code.
+  public static String jdkProgram(String name) {
+    return Path.of(System.getProperty("java.home"), "bin", name).toString();
+  }
+
+  /// Deletes a directory with all its files, if it exists.
+  public static void delete(Path tree) {
+    run("rm", "-rf", tree.toString());
+  }
 
   /// Merges both output streams, and removes etcd's variables from the environment, because they conflict with flags.
   public static ProcessBuilder builder(List<String> commandLine) {

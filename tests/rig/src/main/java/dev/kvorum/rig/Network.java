@@ -61,6 +61,14 @@ public final class Network implements AutoCloseable {
     rule(to, "ip saddr " + from.address() + " drop");
   }
 
+  /// Cuts both directions between `node` and each of `others`.
+  public void cut(Node node, List<Node> others) {
+    for (Node other : others) {
+      cut(node.host(), other.host());
+      cut(other.host(), node.host());
+    }
+  }
+
   private static void rule(Host host, String rule) {
     sh(String.join(" ", host.entry()) + " nft add rule ip trial input " + rule);
   }

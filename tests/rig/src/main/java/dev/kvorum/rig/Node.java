@@ -1,8 +1,13 @@
 package dev.kvorum.rig;
 
+import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.AuthGrpc;
 import dev.kvorum.api.etcdserverpb.AuthenticateRequest;
+import dev.kvorum.api.etcdserverpb.KVGrpc;
+import dev.kvorum.api.etcdserverpb.LeaseGrpc;
 import dev.kvorum.api.etcdserverpb.MaintenanceGrpc;
+import dev.kvorum.api.etcdserverpb.PutRequest;
+import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
 import dev.kvorum.testing.Await;
@@ -17,6 +22,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +32,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /// One member: its ports, its directory, its command line and a gRPC connection to it. The program and the flags may
@@ -36,6 +44,11 @@ public final class Node extends ChildProcess {
   /// What Kvorum and etcd log when they begin to serve.
   public static final String READY = "ready to serve client requests";
 
+  /// What Kvorum and etcd log when they have got the leader's database.
+  public static final String SNAPSHOT_APPLIED = "\"applied snapshot\"";
+
+  private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
+
   private final Host host;
   private final Path directory;
   private final int listenClientPort = Ports.reserve();
@@ -45,7 +58,9 @@ public final class Node extends ChildProcess {
   private @Nullable Relay peerRelay;
   private Program program;
   private List<String> flags = List.of();
-  private boolean hasClientTls;
+  private @Nullable SSLContext clientTls;
+  private KeyManager[] identity = {};
+  private String failpointAddress = "";
   private boolean hasPeerTls;
   private @Nullable ManagedChannel channel;
   private volatile Metadata credentials = new Metadata();
@@ -69,7 +84,7 @@ public final class Node extends ChildProcess {
   public static Node alone(Program program, Path directory, String... flags) {
     Node node = new Node("m0", program, Host.LOOPBACK, directory, Conditions.NONE);
     node.configure(List.of("--initial-cluster=" + Cluster.initialCluster(List.of(node))));
-    node.addFlags(List.of(flags));
+    node.addFlags(flags);
     return node;
   }
 
@@ -90,17 +105,25 @@ public final class Node extends ChildProcess {
   }
 
   /// Gives the client URL the scheme `https`. The flags must provide the certificate.
-  public Node useClientTls() {
-    hasClientTls = true;
+  ///
+  /// @param identity the certificate of this JVM's clients, if the member requires one
+  public Node useClientTls(KeyManager... identity) {
+    this.identity = identity;
+    clientTls = TrustAll.context(identity);
     return this;
   }
 
-  /// Adds a second client port with TLS and without a distance, and returns its URL. The flags must provide the
+  /// For other clients in this JVM. Null without [#useClientTls].
+  public @Nullable SSLContext clientTls() {
+    return clientTls;
+  }
+
+  /// Adds a second client port with TLS and without a distance, and returns it. The flags must provide the
   /// certificate.
-  public String addClientTlsUrl() {
-    String url = new ClientPort(host.address(), Ports.reserve(), true).url();
-    addFlags(List.of("--listen-client-urls=" + listenPort().url() + "," + url));
-    return url;
+  public ClientPort addClientTlsPort() {
+    ClientPort port = new ClientPort(host.address(), Ports.reserve(), true);
+    addFlags("--listen-client-urls=" + listenPort().url() + "," + port.url());
+    return port;
   }
 
   /// Gives the peer URL the scheme `https`. The flags must provide the certificate.
@@ -110,12 +133,12 @@ public final class Node extends ChildProcess {
 
   /// Where clients reach the member, at their distance.
   public ClientPort clientPort() {
-    return clientRelay == null ? listenPort() : new ClientPort(host.address(), clientRelay.port(), hasClientTls);
+    return clientRelay == null ? listenPort() : new ClientPort(host.address(), clientRelay.port(), clientTls != null);
   }
 
   /// Where the member listens for clients.
   public ClientPort listenPort() {
-    return new ClientPort(host.address(), listenClientPort, hasClientTls);
+    return new ClientPort(host.address(), listenClientPort, clientTls != null);
   }
 
   public String clientUrl() {
@@ -157,9 +180,49 @@ public final class Node extends ChildProcess {
     flags = Stream.concat(flags.stream(), more.stream()).toList();
   }
 
+  public void addFlags(String... more) {
+    addFlags(List.of(more));
+  }
+
   /// Sets an environment variable of the next start.
   public void setVariable(String variable, String value) {
     variables.put(variable, value);
+  }
+
+  /// For the JVM of the next start. etcd ignores them.
+  public void addJavaOptions(String options) {
+    String name = "KVORUM_JAVA_OPTS";
+    setVariable(name, variables.getOrDefault(name, System.getenv().getOrDefault(name, "")) + " " + options);
+  }
+
+  /// From the next start on, the member accepts [#setFailpoint].
+  public void enableFailpoints() {
+    failpointAddress = host.address() + ":" + Ports.reserve();
+    setVariable("GOFAIL_HTTP", failpointAddress);
+    addJavaOptions("-Dkvorum.failpoints=true");
+  }
+
+  /// @param action in gofail's syntax
+  public Http.Response setFailpoint(String name, String action) {
+    return Http.send("PUT", "http://" + failpointAddress + "/" + name, action, null);
+  }
+
+  /// Attaches `strace`, which delays each `fdatasync` of the running process until the result is closed.
+  ///
+  /// @param delay such as `delay_exit=300ms`
+  public AutoCloseable delaySyncs(String delay) throws IOException {
+    List<String> words = new ArrayList<>(List.of("strace", "-f", "-o", directory.resolve("syncs").toString()));
+    words.addAll(List.of("-e", "trace=fdatasync", "-e", "inject=fdatasync:" + delay, "-p", Long.toString(pid())));
+    Process strace = new ProcessBuilder(words).start();
+    String line = String.valueOf(strace.errorReader().readLine());
+    if (!line.contains("attached")) {
+      throw new RigException("strace has not attached to " + this + ": " + line);
+    }
+    return () -> strace.destroyForcibly().waitFor();
+  }
+
+  public void deleteData() {
+    Commands.run("rm", "-r", data().toString());
   }
 
   /// The flags that a start and `etcdutl snapshot restore` share, except `--initial-cluster`.
@@ -191,6 +254,60 @@ public final class Node extends ChildProcess {
     return this;
   }
 
+  /// Stops the member, starts `next` on its directory, and waits until it is ready.
+  public void restartAs(Program next) {
+    stop();
+    exchange(next);
+    start();
+    awaitReady();
+  }
+
+  /// A page of the client port.
+  public Http.Response get(String path) {
+    return Http.send("GET", clientUrl() + path, "", clientTls);
+  }
+
+  /// See [Http#metric]. The client port must have no TLS.
+  ///
+  /// @throws RigException if the member has no such series
+  public double metric(String series) {
+    double value = Http.metric(clientUrl(), series);
+    if (Double.isNaN(value)) {
+      throw new RigException(this + " has no metric " + series);
+    }
+    return value;
+  }
+
+  /// For one call, with a deadline of 30 s. The same holds for [#leases] and [#maintenance].
+  public KVGrpc.KVBlockingStub keys() {
+    return KVGrpc.newBlockingStub(channel()).withDeadlineAfter(CALL_LIMIT);
+  }
+
+  public LeaseGrpc.LeaseBlockingStub leases() {
+    return LeaseGrpc.newBlockingStub(channel()).withDeadlineAfter(CALL_LIMIT);
+  }
+
+  public MaintenanceGrpc.MaintenanceBlockingStub maintenance() {
+    return MaintenanceGrpc.newBlockingStub(channel()).withDeadlineAfter(CALL_LIMIT);
+  }
+
+  /// Puts a value of zeros.
+  public void put(String key, int valueBytes) {
+    ByteString value = ByteString.copyFrom(new byte[valueBytes]);
+    var _ = keys().put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(value).build());
+  }
+
+  /// The cluster's revision, by a linearizable read.
+  public long revision() {
+    RangeRequest any = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("any")).build();
+    return keys().range(any).getHeader().getRevision();
+  }
+
+  /// Like [#status], but a failure is an exception.
+  public StatusResponse requireStatus() {
+    return maintenance().status(StatusRequest.getDefaultInstance());
+  }
+
   /// The shared connection. After a failure it reconnects at once, because the member may be back.
   public Channel channel() {
     return ClientInterceptors.intercept(anonymousChannel(), new CredentialsInterceptor());
@@ -199,7 +316,7 @@ public final class Node extends ChildProcess {
   /// The same without the token of [#logIn].
   public synchronized Channel anonymousChannel() {
     if (channel == null) {
-      channel = clientPort().connect();
+      channel = clientPort().connect(identity);
     }
     channel.resetConnectBackoff();
     return channel;
@@ -240,9 +357,7 @@ public final class Node extends ChildProcess {
     }
     try {
       StatusResponse status =
-          MaintenanceGrpc.newBlockingStub(channel())
-              .withDeadlineAfter(1, TimeUnit.SECONDS)
-              .status(StatusRequest.getDefaultInstance());
+          maintenance().withDeadlineAfter(1, TimeUnit.SECONDS).status(StatusRequest.getDefaultInstance());
       id = status.getHeader().getMemberId();
       lastStatus = "leader " + Long.toHexString(status.getLeader());
       return status;
@@ -268,9 +383,8 @@ public final class Node extends ChildProcess {
 
   /// The stacks of a member that is a JVM, or the reason why there are none.
   private String threadDump() {
-    Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
     try {
-      return Commands.run(jcmd.toString(), Long.toString(pid()), "Thread.print");
+      return Commands.run(Commands.jdkProgram("jcmd"), Long.toString(pid()), "Thread.print");
     } catch (IllegalStateException | RigException e) {
       return "no thread dump: " + e.getMessage();
     }
@@ -278,7 +392,7 @@ public final class Node extends ChildProcess {
 
   @Override
   public synchronized void close() {
-    kill();
+    super.close();
     if (channel != null) {
       channel.shutdownNow();
     }

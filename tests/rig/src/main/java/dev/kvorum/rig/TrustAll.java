@@ -3,6 +3,7 @@ package dev.kvorum.rig;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
@@ -10,10 +11,11 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /// Accepts every certificate. It is for members that the rig has started, whose certificates are generated at start.
 public final class TrustAll extends X509ExtendedTrustManager {
-  public static SSLContext context() {
+  /// @param identity none if the client has no certificate
+  public static SSLContext context(KeyManager... identity) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, new TrustManager[] {new TrustAll()}, null);
+      context.init(identity, new TrustManager[] {new TrustAll()}, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every JDK has TLS", e);

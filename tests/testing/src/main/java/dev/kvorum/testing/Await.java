@@ -65,6 +65,18 @@ public final class Await {
     return Objects.requireNonNull(value.get());
   }
 
+  /// Waits until `read` returns `expected`.
+  public static <T> void equal(T expected, Callable<T> read) {
+    AtomicReference<@Nullable T> last = new AtomicReference<>();
+    slowly(
+        () -> "expected " + expected + ", but the last value was " + last.get(),
+        LONG,
+        () -> {
+          last.set(read.call());
+          return expected.equals(last.get());
+        });
+  }
+
   private static void poll(
       Supplier<String> what, Duration limit, long firstNanos, long longestNanos, Callable<Boolean> condition) {
     long deadline = System.nanoTime() + limit.toNanos();

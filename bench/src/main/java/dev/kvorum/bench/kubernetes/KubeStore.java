@@ -1,0 +1,98 @@
+package dev.kvorum.bench.kubernetes;
+
+import dev.kvorum.api.etcdserverpb.DeleteRangeRequest;
+import dev.kvorum.api.etcdserverpb.TxnRequest;
+import dev.kvorum.bench.grpc.Endpoint;
+import dev.kvorum.bench.load.Batch;
+import dev.kvorum.bench.load.Template;
+import dev.kvorum.bench.measure.MeasuredCluster;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// All objects of a simulated Kubernetes cluster. It changes the database only while no [KubeLoad] runs.
+final class KubeStore {
+  private static final int TXN_BYTES_MAX = 100_000;
+  private static final int TXN_PUTS_MAX = 100;
+  private static final int DELETED_KEYS_MAX = 3_000;
+  private static final long WORK_SECONDS_MAX = MeasuredCluster.WORK_LIMIT.toSeconds();
+
+  private final Map<KubeResource, KubeObjects> objects = new EnumMap<>(KubeResource.class);
+
+  KubeStore() {
+    for (KubeResource resource : KubeResource.values()) {
+      objects.put(resource, new KubeObjects(resource));
+    }
+  }
+
+  KubeObjects of(KubeResource resource) {
+    return Objects.requireNonNull(objects.get(resource));
+  }
+
+  /// The size of the values of one node's objects.
+  static long bytesPerNode() {
+    return Stream.of(KubeResource.values()).mapToLong(each -> (long) each.perNode() * each.meanBytes()).sum();
+  }
+
+  /// Adds or deletes objects until the database has those of so many nodes, and no event. Also writes the objects
+  /// again whose state a failed request has left unknown.
+  void resize(Endpoint member, int nodes) throws IOException {
+    for (KubeObjects each : objects.values()) {
+      resize(member, each, nodes * each.resource().perNode());
+    }
+  }
+
+  private static void resize(Endpoint member, KubeObjects objects, int count) throws IOException {
+    deleteFrom(member, objects, count);
+    objects.resize(count);
+    put(member, objects, objects.takenSlots());
+  }
+
+  /// Adds pods with values of this size in all. Then writes one pod in `stride` again.
+  void addPods(Endpoint member, long bytes, int stride) throws IOException {
+    KubeObjects pods = of(KubeResource.PODS);
+    resize(member, pods, pods.count() + (int) (bytes / KubeResource.PODS.meanBytes()));
+    put(member, pods, IntStream.iterate(0, slot -> slot < pods.count(), slot -> slot + stride).toArray());
+  }
+
+  private static void deleteFrom(Endpoint member, KubeObjects objects, int first) throws IOException {
+    KubeResource resource = objects.resource();
+    int calls = Math.ceilDiv(Math.max(0, objects.count() - first), DELETED_KEYS_MAX);
+    IntFunction<Template> requests =
+        index -> {
+          int from = first + index * DELETED_KEYS_MAX;
+          DeleteRangeRequest.Builder span = DeleteRangeRequest.newBuilder().setKey(resource.key(from, 0));
+          span.setRangeEnd(resource.key(from + DELETED_KEYS_MAX, 0));
+          return Template.fixed(Template.DELETE_RANGE, span.build());
+        };
+    Batch.run(member, 1, 1, calls, WORK_SECONDS_MAX, requests);
+  }
+
+  private static void put(Endpoint member, KubeObjects objects, int[] slots) throws IOException {
+    int each = Math.min(TXN_BYTES_MAX / objects.resource().meanBytes(), TXN_PUTS_MAX);
+    IntFunction<int[]> slotsOf =
+        index -> Arrays.copyOfRange(slots, index * each, Math.min(slots.length, (index + 1) * each));
+    Batch.Answers answers =
+        (index, revision) -> {
+          for (int slot : slotsOf.apply(index)) {
+            objects.setRevision(slot, revision);
+            objects.release(slot);
+          }
+        };
+    int calls = Math.ceilDiv(slots.length, each);
+    Batch.run(member, 4, 4, calls, WORK_SECONDS_MAX, index -> txn(objects, slotsOf.apply(index)), answers);
+  }
+
+  private static Template txn(KubeObjects objects, int[] slots) {
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    for (int slot : slots) {
+      txn.addSuccess(KubeRequests.put(objects.key(slot), objects.newValue(slot, objects.resource().bytes(slot), 0), 0));
+    }
+    return Template.fixed(Template.TXN, txn.build());
+  }
+}
