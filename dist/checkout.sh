@@ -1,11 +1,11 @@
-# How a checkout keeps what was built, and knows when to build. Sourced with `home` its top, by the programs in bin, whose
-# `home` it sets to the build that they shall run from, and by what makes one. Speaks on stderr alone.
+# Keeps the builds of a checkout, and builds when the sources have changed. Sourced by the launchers in bin, by
+# dist/build and by dist/pack, with `home` set to the top of the checkout. The functions use_* set `home` to a build.
 #
-# Each build is a directory of its own, build/kvorum.*, and never changes: members that run from it must not notice the
-# next. dist/target/kvorum leads to the newest. Whoever runs from one holds a lock on it (jvm.sh), also across the
-# process ids of containers; those that nobody holds go with the next build.
+# Each build is a directory build/kvorum.* that never changes, so that running members do not notice the next build.
+# dist/target/kvorum links to the newest. A process holds a shared lock on the build that it runs from (jvm.sh), and the
+# next build removes all others.
 #
-# This needs only POSIX tools. It uses flock, setsid and `find -cnewer` where they exist. Without flock, old builds stay.
+# POSIX tools suffice. It uses flock, setsid and `find -cnewer` where they exist. Without flock, old builds stay.
 
 root=$home
 target=$root/dist/target
@@ -32,6 +32,7 @@ find_sources() (
   cd "$root" || exit
   sources="pom.xml libraries/pom.xml bin/etcd bin/etcdctl bin/etcdutl bin/bolt bin/cluster"
   sources="$sources dist/pom.xml dist/pack dist/layout.sh dist/TrustStore.java dist/jvm.sh"
+  sources="$sources dist/limits.sh dist/server.sh"
   for module in $(modules); do
     sources="$sources $module/pom.xml $module/src/main"
   done
@@ -45,9 +46,8 @@ checksum_of_sources() {
   find_sources -type f | LC_ALL=C sort | (cd "$root" && xargs $sum) | $sum
 }
 
-# Whether the build at home was made from the sources as they are. First by the times of files, the quick answer; where
-# those differ by what the files say, since a checkout there and back changes the one and not the other. A find
-# without -cnewer prints an error, so the content decides.
+# Whether the build at home was made from the present sources. The times of the files answer quickly. If a file is
+# newer, or find lacks -cnewer, the content decides: a `git checkout` there and back changes only the times.
 is_current() {
   [ -n "$(find_sources -cnewer "$home.sources" 2>&1)" ] || return 0
   now=$(date +%Y%m%d%H%M.%S)
@@ -113,39 +113,21 @@ build() {
     exit 1
   fi
   build_under_lock 8>"$root/build/lock" # the shell restores the caller's descriptor 8 afterwards
-  rm -f "$root/build/claim.$$"
 }
 
-# The lock without flock. A process holds it if it has the file build/claim.PID, and then sees no claim of another live
-# process. Of two waiting processes, the one with the higher ID withdraws its claim. Sets holder to the other's ID.
-try_claim() {
-  : >"$root/build/claim.$$"
-  holder=
-  for claim in "$root"/build/claim.*; do
-    pid=${claim##*.}
-    if ! kill -0 "$pid" 2>/dev/null; then
-      rm -f "$claim"
-    elif [ "$pid" != $$ ]; then
-      holder=$pid
-      [ "$pid" -gt $$ ] || rm -f "$root/build/claim.$$"
-    fi
-  done
-  [ -z "$holder" ]
-}
-
+# Locks descriptor 8 until the last process that has it ends. With -n, it fails instead of waiting.
 lock() {
   if has flock; then
-    flock -n 8 || { say "waiting for another start, which is building" && flock 8; }
-  elif ! try_claim; then
-    say "waiting for another start, which is building (build/claim.$holder)"
-    until try_claim; do
-      sleep 1
-    done
+    flock ${1:-} 8
+  elif has perl; then # macOS has the system call, but not the program
+    perl -MFcntl=:flock -e 'exit !flock STDOUT, LOCK_EX | (@ARGV ? LOCK_NB : 0)' -- ${1:-} >&8
+  else
+    say "there is neither flock nor perl to lock the build: start nothing else from this checkout until it has ended"
   fi
 }
 
 build_under_lock() {
-  lock
+  lock -n || { say "waiting for another start, which is building" && lock; }
   if [ -n "${KVORUM_REBUILD:-}" ] || ! find_current_build; then
     for signal in HUP INT TERM; do
       # shellcheck disable=SC2064
@@ -171,7 +153,7 @@ use_current_build() {
 # The same for a tool, which may be called a thousand times: looks at no more than the modules $@ that it is made of.
 use_current_build_of() {
   if [ -z "${KVORUM_REBUILD:-}" ] && home=$(cd "$target/kvorum" 2>/dev/null && pwd -P); then
-    sources="pom.xml libraries/pom.xml dist/pack dist/layout.sh dist/jvm.sh"
+    sources="pom.xml libraries/pom.xml dist/pack dist/layout.sh dist/jvm.sh dist/limits.sh"
     for module; do
       sources="$sources */$module/pom.xml */$module/src/main"
     done

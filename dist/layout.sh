@@ -24,7 +24,7 @@ copy_runtime() {
   : >"$1/runtime/conf/management/management.properties" # the JMX agent requires the file
 }
 
-# Makes runtime/$2, by which init scripts recognize a server of the launcher $3: see find_programs in jvm.sh.
+# Makes runtime/$2, by which init scripts recognize a server of the launcher $3: see find_own_java in jvm.sh.
 add_init_names() {
   mkdir -p "$1/runtime/$2/path"
   cp "$1/runtime/bin/java" "$1/runtime/$2/etcd (deleted)"

@@ -56,11 +56,13 @@ echo first >"$2/core/env/src/main/Source.java"`, harness.Root(), dir)
 }
 
 // withEachToolSet runs a test with this machine's tools, and with BusyBox's
-// shell and tools. The second set lacks flock and setsid, as macOS does.
+// shell and tools. The second set lacks flock and setsid and has Perl, as macOS does.
 func withEachToolSet(t *testing.T, test func(*testing.T, checkout)) {
 	t.Run("GNU", func(t *testing.T) { test(t, newCheckout(t)) })
 	t.Run("BusyBox", func(t *testing.T) {
 		tools := harness.BusyBox(t, "flock", "setsid")
+		harness.Needs(t, "perl")
+		sh(t, `ln -s "$(command -v perl)" "$1"`, tools)
 		c := newCheckout(t)
 		for _, scripts := range []string{"bin/*", "dist/build", "tools/mvn"} {
 			harness.UseShell(t, filepath.Join(tools, "sh"), c.path(scripts))

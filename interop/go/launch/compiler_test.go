@@ -2,6 +2,7 @@ package launch
 
 import (
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -29,6 +30,26 @@ func TestTheCompilerFollowsTheMachineUnlessTheUserSelectsOne(t *testing.T) {
 	o := harness.Run(patience, "", []string{"KVORUM_COMPILER=fast"}, harness.Subject(), "--help")
 	if o.Status != 1 || !strings.Contains(o.Stderr, "KVORUM_COMPILER takes c1 or c2, not fast") {
 		t.Errorf("status %d\n%s", o.Status, o.Stderr)
+	}
+}
+
+func TestASettingOfTheJDKsTLSTurnsTheNativeLibrariesOff(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "options")
+	harness.Must(t, os.WriteFile(file, []byte("-Xss1m\n-Djdk.tls.namedGroups=x25519\n"), 0o644))
+	for option, native := range map[string]bool{
+		"-Xss1m":                               true,
+		"-Djdk.tls.client.cipherSuites=any":    false,
+		"-Djavax.net.debug=any":                false,
+		"-Djava.security.properties=/dev/null": false,
+		"@" + file:                             false,
+		"-XX:VMOptionsFile=" + file:            false,
+	} {
+		for _, program := range []string{harness.Subject(), harness.SubjectTool("etcdctl")} {
+			o := harness.Run(patience, "", []string{"KVORUM_JAVA_OPTS=" + option + " -XshowSettings:properties -version"}, program)
+			if o.Status != 0 || strings.Contains(o.Stderr, "kvorum.tls.native = true") != native {
+				t.Errorf("%s with %s: status %d\n%s", program, option, o.Status, o.Stderr)
+			}
+		}
 	}
 }
 

@@ -17,7 +17,7 @@ func built() string { return filepath.Join(harness.Root(), "dist", "target", "kv
 func withoutRuntime(t *testing.T) string {
 	t.Helper()
 	home := openDir(t)
-	sh(t, `cd "$2"; mkdir lib; cp -R "$1/bin" .; cp "$1/lib/jvm.sh" lib; ln -s "$1"/lib/kvorum*.jar lib
+	sh(t, `cd "$2"; mkdir lib; cp -R "$1/bin" .; cp "$1"/lib/*.sh lib; ln -s "$1"/lib/kvorum*.jar lib
 sed 's,Arch: .*,Arch: plan9/mips,' "$1/lib/version" >lib/version`, built(), home)
 	return home
 }

@@ -59,7 +59,7 @@ class WithoutLinuxTest {
     Commands.run("cp", "-R", built.resolve("bin").toString(), home.toString());
     Files.createSymbolicLink(home.resolve("runtime"), built.resolve("runtime"));
     Files.createDirectory(home.resolve("lib"));
-    for (String file : List.of("lib/kvorum.jar", "lib/jvm.sh", "lib/version")) {
+    for (String file : List.of("lib/kvorum.jar", "lib/jvm.sh", "lib/limits.sh", "lib/server.sh", "lib/version")) {
       Files.copy(built.resolve(file), home.resolve(file));
     }
     try (FileSystem jar = FileSystems.newFileSystem(home.resolve("lib/kvorum.jar"));

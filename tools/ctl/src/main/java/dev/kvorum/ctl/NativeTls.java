@@ -7,18 +7,14 @@ import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.Provider;
 import java.util.List;
-import java.util.Properties;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /// TLS 1.3 by Conscrypt, which is BoringSSL. In a new JVM, the JDK's TLS takes three times as long as the rest of a
 /// command. The JDK still makes every connection that Conscrypt cannot make in the same way.
 final class NativeTls implements TlsLibrary {
-  /// Set by `bin/etcdctl`, which also tells the JVM where the native library is.
+  /// Set by `bin/etcdctl` unless the user has configured the JDK's TLS. It also tells the JVM where the library is.
   private static final String ENABLED_PROPERTY = "kvorum.tls.native";
-
-  /// Conscrypt would ignore these settings, with which a user may have restricted the JDK's TLS.
-  private static final List<String> JDK_PROPERTIES = List.of("jdk.tls.", "javax.net.", "java.security.properties");
 
   private static boolean isInstalled;
 
@@ -38,24 +34,13 @@ final class NativeTls implements TlsLibrary {
       return;
     }
     isInstalled = true;
-    if (!isEnabled(System.getProperties())) {
+    if (!Boolean.getBoolean(ENABLED_PROPERTY)) {
       CertificateParser.install();
       return;
     }
     NativeTls library = new NativeTls();
     Tls.prefer(library);
     Thread.ofPlatform().daemon().name("TLS library").start(library::load);
-  }
-
-  static boolean isEnabled(Properties properties) {
-    for (String name : properties.stringPropertyNames()) {
-      for (String prefix : JDK_PROPERTIES) {
-        if (name.startsWith(prefix)) {
-          return false;
-        }
-      }
-    }
-    return Boolean.parseBoolean(properties.getProperty(ENABLED_PROPERTY));
   }
 
   /// Conscrypt would silently omit a certificate with another type of key, and a server name without a dot.

@@ -25,11 +25,10 @@ class MemoryPlanTest {
   /// Prints the options for each size: every MiB up to 1 GiB, then in steps of `$2`.
   private static final String SCRIPT =
       """
-      home=/none; . "$1"
-      limit_threads() { :; }
+      home=/none processors=2; . "$1"
       size=128
       while [ $size -le 65536 ]; do
-        KVORUM_MEMORY=${size}m; set_heap; echo $heap_options $collector
+        memory_kib=$((size * 1024)); divide_memory; echo $heap_options $collector
         size=$((size + (size < 1024 ? 1 : $2)))
       done
       """;
@@ -59,7 +58,7 @@ class MemoryPlanTest {
 
   @BeforeAll
   static void askTheLauncher() throws Exception {
-    String launcher = Repository.root().resolve("dist/jvm.sh").toString();
+    String launcher = Repository.root().resolve("dist/server.sh").toString();
     ProcessBuilder command = new ProcessBuilder("sh", "-c", SCRIPT, "sh", launcher, "" + Tier.count(64, 1));
     command.environment().keySet().removeIf(name -> name.startsWith("KVORUM_"));
     Process shell = command.redirectErrorStream(true).start();
