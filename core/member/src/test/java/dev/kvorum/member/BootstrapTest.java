@@ -56,7 +56,7 @@ class BootstrapTest {
   void aMissingDbIsBuiltAnewFromAWholeLog() throws Exception {
     wrote(directory, 3);
     Files.delete(config().dbFile());
-    try (LiveMember member = LiveMember.start(directory)) {
+    try (LiveMember member = LiveMember.start(config())) {
       assertThat(member.all().getCount()).isEqualTo(3);
     }
   }
@@ -119,7 +119,7 @@ class BootstrapTest {
     failing.failSyncs(path -> path.toString().endsWith(".wal"));
     assertThatThrownBy(() -> LiveMember.start(config(), failing.disk)).isInstanceOf(IOException.class);
     assertThat(sent).exists();
-    try (LiveMember member = LiveMember.start(directory)) {
+    try (LiveMember member = LiveMember.start(config())) {
       assertThat(member.all().getCount()).isEqualTo(6);
     }
     assertThat(sent).doesNotExist();
@@ -132,7 +132,7 @@ class BootstrapTest {
     TestFaults failing = new TestFaults();
     failing.failSyncs(path -> path.toString().endsWith(".wal") && !Files.exists(sent));
     assertThatThrownBy(() -> LiveMember.start(config(), failing.disk)).isInstanceOf(IOException.class);
-    try (LiveMember member = LiveMember.start(directory)) {
+    try (LiveMember member = LiveMember.start(config())) {
       assertThat(member.all().getCount()).isEqualTo(6);
     }
   }
@@ -182,7 +182,7 @@ class BootstrapTest {
       byte[] damaged = whole.clone();
       Arrays.fill(damaged, head, end, (byte) 0);
       Files.write(segment, damaged);
-      assertThatThrownBy(() -> LiveMember.start(directory))
+      assertThatThrownBy(() -> LiveMember.start(config()))
           .isInstanceOf(StartupException.class)
           .hasMessageMatching(
               "database file .* index 6\\d\\) does not match with log \\(last index 3\\d\\): "
@@ -191,7 +191,7 @@ class BootstrapTest {
       assertThat(disk.list(config().walDir())).noneMatch(name -> name.endsWith(".broken"));
     }
     Files.write(segment, whole);
-    try (LiveMember live = LiveMember.start(directory)) {
+    try (LiveMember live = LiveMember.start(config())) {
       assertThat(live.all().getCount()).isEqualTo(60);
     }
   }
@@ -235,12 +235,12 @@ class BootstrapTest {
 
   @Test
   void aLockedDirectoryIsRefusedAndStartsOnceItIsFree() throws Exception {
-    try (LiveMember first = LiveMember.start(directory)) {
+    try (LiveMember first = LiveMember.start(config())) {
       first.put("a", "1");
-      assertThatThrownBy(() -> LiveMember.start(directory)).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> LiveMember.start(config())).isInstanceOf(IOException.class);
       first.put("b", "2");
     }
-    try (LiveMember again = LiveMember.start(directory)) {
+    try (LiveMember again = LiveMember.start(config())) {
       assertThat(again.all().getCount()).isEqualTo(2);
     }
   }
@@ -252,7 +252,7 @@ class BootstrapTest {
     Files.move(config().walDir(), aside);
     assertRefused("has no log in");
     Files.move(aside, config().walDir());
-    try (LiveMember live = LiveMember.start(directory)) {
+    try (LiveMember live = LiveMember.start(config())) {
       assertThat(live.all().getCount()).isEqualTo(3);
     }
   }
@@ -261,7 +261,7 @@ class BootstrapTest {
   void aDamagedDbIsNamed() throws Exception {
     wrote(directory, 3);
     overwrite(config().dbFile(), 0, 32 * 1024);
-    assertThatThrownBy(() -> LiveMember.start(directory))
+    assertThatThrownBy(() -> LiveMember.start(config()))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("db");
   }
@@ -270,7 +270,7 @@ class BootstrapTest {
   void aDamagedLogIsNamed() throws Exception {
     wrote(directory, 200);
     overwrite(firstSegment(), 2_000, 8);
-    assertThatThrownBy(() -> LiveMember.start(directory)).isInstanceOf(CorruptionException.class);
+    assertThatThrownBy(() -> LiveMember.start(config())).isInstanceOf(CorruptionException.class);
   }
 
   @Test
@@ -281,10 +281,10 @@ class BootstrapTest {
         .close();
     disk.createDirectories(config().snapDir());
     Files.createFile(config().dbFile());
-    try (LiveMember live = LiveMember.start(directory)) {
+    try (LiveMember live = LiveMember.start(config())) {
       assertThat(live.put("a", "1")).isEqualTo(2);
     }
-    try (LiveMember live = LiveMember.start(directory)) {
+    try (LiveMember live = LiveMember.start(config())) {
       assertThat(live.all().getCount()).isEqualTo(1);
     }
   }
@@ -306,7 +306,7 @@ class BootstrapTest {
       assertThat(live.all().getKvsList()).extracting(kv -> kv.getKey().toStringUtf8()).containsExactly("heard", "unheard");
       live.put("new", "1");
     }
-    try (LiveMember live = LiveMember.start(directory)) {
+    try (LiveMember live = LiveMember.start(config())) {
       assertThat(live.member.membership().members()).hasSize(1);
       assertThat(live.all().getCount()).isEqualTo(3);
     }
@@ -328,7 +328,7 @@ class BootstrapTest {
 
   @Test
   void aForcedClusterLeavesNoLearnerBehind() throws Exception {
-    try (LiveMember live = LiveMember.start(directory)) {
+    try (LiveMember live = LiveMember.start(config())) {
       MemberAddRequest add = MemberAddRequest.newBuilder().addPeerURLs("http://b:1").setIsLearner(true).build();
       LiveMember.ask(reply -> live.member.cluster().memberAdd(add, Caller.LOCAL, reply));
       assertThat(live.member.membership().members()).hasSize(2);
@@ -345,7 +345,7 @@ class BootstrapTest {
   @Test
   void aDbOfFreePagesIsDefragmentedAtStart() throws Exception {
     long before;
-    try (LiveMember live = LiveMember.start(directory)) {
+    try (LiveMember live = LiveMember.start(config())) {
       String large = "x".repeat(100_000);
       for (int i = 0; i < 40; i++) {
         live.put("k", large);
@@ -362,7 +362,12 @@ class BootstrapTest {
   }
 
   private MemberConfig config() {
-    return LiveMember.config(directory);
+    return config(directory);
+  }
+
+  /// With small segments, because tests read them whole.
+  private static MemberConfig config(Path data) {
+    return LiveMember.config(data).withLog(log -> log.withWal(new WalOptions(1 << 20, 1 << 16, false)));
   }
 
   private MemberConfig forcing(boolean force) {
@@ -370,13 +375,13 @@ class BootstrapTest {
   }
 
   private void assertRefused(String why) {
-    assertThatThrownBy(() -> LiveMember.start(directory))
+    assertThatThrownBy(() -> LiveMember.start(config()))
         .isInstanceOf(StartupException.class)
         .hasMessageContaining(why);
   }
 
   private static void wrote(Path data, int puts) throws Exception {
-    try (LiveMember live = LiveMember.start(data)) {
+    try (LiveMember live = LiveMember.start(config(data))) {
       for (int i = 0; i < puts; i++) {
         live.put("key" + i, "value");
       }

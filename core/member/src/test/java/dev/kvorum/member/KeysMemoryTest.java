@@ -3,7 +3,6 @@ package dev.kvorum.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.EtcdException;
-import dev.kvorum.env.Disks;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.testing.Await;
@@ -42,7 +41,7 @@ class KeysMemoryTest {
 
   private LiveMember start() throws Exception {
     MemberConfig config = LiveMember.config(directory).withBackend(backend -> backend.withCommitNanos(1_000_000));
-    return LiveMember.start(config, Disks.ofThisMachine(), new MemoryBudget(1L << 20));
+    return LiveMember.start(config, new MemoryBudget(1L << 20));
   }
 
   /// @return how many keys it took

@@ -3,7 +3,6 @@ package dev.kvorum.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.RealWorld;
-import dev.kvorum.env.World;
 import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.bootstrap.Origin;
 import dev.kvorum.member.config.MemberConfig;
@@ -92,8 +91,8 @@ public final class LiveCluster implements AutoCloseable {
             .withAdvertised(urls(name), List.of("http://" + name + ":2379"))
             .withCluster(cluster -> cluster.withInitial(founders));
     Origin origin = remote == null ? FirstStart.founding(usual).origin() : addition(name, remote);
-    World world = RealWorld.create(2);
-    return new LiveMember(changes.apply(usual), world, memory, network.newLinks(), () -> origin, extensions);
+    MemberConfig config = LiveMember.withoutSyncs(changes.apply(usual));
+    return new LiveMember(config, RealWorld.create(2), memory, network.newLinks(), () -> origin, extensions);
   }
 
   private static Origin addition(String name, RemoteCluster remote) {

@@ -39,6 +39,7 @@ import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.state.request.Request;
 import dev.kvorum.testing.Await;
+import dev.kvorum.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -109,13 +110,17 @@ public final class LiveMember implements AutoCloseable {
   }
 
   public static LiveMember start(MemberConfig config, Extension.Factory extensions) throws Exception {
-    return start(config, RealWorld.create(2), new MemoryBudget(MEMORY_BYTES), extensions);
+    return start(withoutSyncs(config), RealWorld.create(2), new MemoryBudget(MEMORY_BYTES), extensions);
+  }
+
+  public static LiveMember start(MemberConfig config, MemoryBudget memory) throws Exception {
+    return start(withoutSyncs(config), RealWorld.create(2), memory, Extension.Factory.NONE);
   }
 
   public static LiveMember start(MemberConfig config, Clock clock) throws Exception {
     World real = RealWorld.create(2);
     World world = new World(clock, real.disk(), real.loops(), real.random());
-    return start(config, world, new MemoryBudget(MEMORY_BYTES), Extension.Factory.NONE);
+    return start(withoutSyncs(config), world, new MemoryBudget(MEMORY_BYTES), Extension.Factory.NONE);
   }
 
   public static LiveMember start(MemberConfig config, Failpoints failpoints) throws Exception {
@@ -144,6 +149,12 @@ public final class LiveMember implements AutoCloseable {
     }
     assertThat(serves).as("ready; halted by %s", halts).isTrue();
     return this;
+  }
+
+  /// A member syncs only in the long tier, or if its test brings a disk or failpoints. On a busy machine, a sync can
+  /// take so long that a leader resigns.
+  public static MemberConfig withoutSyncs(MemberConfig config) {
+    return config.withLog(log -> log.withWal(log.wal().withUnsafeNoSync(Tier.current() != Tier.LONG)));
   }
 
   /// The usual configuration with quick ticks.

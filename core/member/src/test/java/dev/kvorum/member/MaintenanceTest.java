@@ -17,13 +17,12 @@ import dev.kvorum.api.etcdserverpb.SnapshotRequest;
 import dev.kvorum.api.etcdserverpb.SnapshotResponse;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
-import dev.kvorum.env.Disks;
 import dev.kvorum.member.config.AutoCompaction;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.Caller;
-import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.StreamReply;
 import dev.kvorum.testing.Await;
+import dev.kvorum.wal.WalOptions;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,10 +127,11 @@ class MaintenanceTest {
   void raftSnapshotsLetTheLogGo() throws Exception {
     MemberConfig often =
         LiveMember.config(directory)
+            .withLog(log -> log.withWal(new WalOptions(640_000, 10_000, false)))
             .withLog(log -> log.withSnapshotEntries(50).withCatchupEntries(10))
             .withBackend(backend -> backend.withCommitNanos(1_000_000));
-    String large = "x".repeat(1_000_000);
-    try (LiveMember live = LiveMember.start(often, Disks.ofThisMachine(), new MemoryBudget(1L << 30))) {
+    String large = "x".repeat(10_000);
+    try (LiveMember live = LiveMember.start(often)) {
       for (int i = 0; i < 200; i++) {
         live.put("k" + i % 3, large);
       }

@@ -13,6 +13,7 @@ import dev.kvorum.member.peer.PeerView;
 import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -30,7 +31,9 @@ class PeerMonitorTest {
   @TempDir Path directory;
 
   private LiveCluster found() throws Exception {
-    return LiveCluster.found(directory, 2, config -> config.withRaft(raft -> raft.withLeaderPriority(7)));
+    long tickNanos = TimeUnit.MILLISECONDS.toNanos(20); // a round of the monitor takes five ticks
+    return LiveCluster.found(
+        directory, 2, config -> config.withRaft(raft -> raft.withLeaderPriority(7).withTickNanos(tickNanos)));
   }
 
   private static PeerState await(LiveCluster cluster, Predicate<PeerState> condition) throws Exception {

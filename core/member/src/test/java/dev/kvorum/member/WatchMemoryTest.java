@@ -10,7 +10,6 @@ import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.Event;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.Disks;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.MemoryBudget;
@@ -46,7 +45,7 @@ class WatchMemoryTest {
   void start() throws Exception {
     MemberConfig config = LiveMember.config(directory).withRequests(requests -> requests.withBytesMax(16 << 20));
     memory = new MemoryBudget(BUDGET_BYTES);
-    live = LiveMember.start(config, Disks.ofThisMachine(), memory);
+    live = LiveMember.start(config, memory);
   }
 
   /// A stream whose responses are taken when the test says so, and whose events must come in order.

@@ -21,7 +21,7 @@ class CompactAtQuotaTest {
 
   private static Kvorum.Builder withoutFlag(int members) {
     return Kvorum.builder().members(members).manualClock().electionTimeout(Duration.ofSeconds(4))
-        .heartbeatInterval(Duration.ofMillis(800)).quotaBackendBytes(1 << 20);
+        .heartbeatInterval(Duration.ofMillis(800)).quotaBackendBytes(1 << 20).flag("bcrypt-cost", "4");
   }
 
   private static Kvorum start(int members) {

@@ -49,8 +49,11 @@ class ManualClockTest {
     assertThat(outcomes).hasSize(1);
   }
 
+  /// An idle hour is mostly heartbeats, so they are rare here.
   private static Outcome expireLeaseAndReplaceLeader() {
-    try (Kvorum etcd = start(3)) {
+    Duration election = SECOND.multipliedBy(10);
+    Kvorum.Builder builder = Kvorum.builder().heartbeatInterval(SECOND).electionTimeout(election);
+    try (Kvorum etcd = builder.members(3).manualClock().start()) {
       Etcd client = etcd.client();
       client.keys().run(Put.of("session", "alive").lease(client.leases().grant(HOUR).id()));
       etcd.clock().advance(HOUR.minus(SECOND));
@@ -61,7 +64,7 @@ class ManualClockTest {
       EmbeddedMember first = etcd.leader();
       first.cutOff();
       assertThatIllegalStateException().isThrownBy(etcd::leader).withMessageContaining("advance the clock");
-      etcd.clock().advance(SECOND.multipliedBy(3));
+      etcd.clock().advance(election.multipliedBy(3));
       EmbeddedMember second = etcd.leader();
       assertThat(second).isNotSameAs(first);
       assertThat(first.isLeader()).isFalse();

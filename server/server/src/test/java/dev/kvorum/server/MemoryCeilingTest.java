@@ -56,6 +56,8 @@ class MemoryCeilingTest {
   /// What calls take beside what they answer, and an answer that is larger than what was left.
   private static final long SLACK_BYTES = 1 << 20;
 
+  /// Each value begins at another offset.
+  private static final ByteString RANDOM_BYTES = randomBytes(VALUE_BYTES + 2 * KEYS);
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   @TempDir Path directory;
@@ -108,8 +110,12 @@ class MemoryCeilingTest {
   }
 
   private static ByteString value(int i) {
-    byte[] bytes = new byte[VALUE_BYTES];
-    new SplittableRandom(i).nextBytes(bytes);
+    return RANDOM_BYTES.substring(i, i + VALUE_BYTES);
+  }
+
+  private static ByteString randomBytes(int count) {
+    byte[] bytes = new byte[count];
+    new SplittableRandom(1).nextBytes(bytes);
     return ByteString.copyFrom(bytes);
   }
 

@@ -155,7 +155,7 @@ class SeveralMembersTest {
       words.add("--initial-cluster=" + text(urls));
       start(config(member.getKey(), member.getValue(), words.toArray(String[]::new)));
     }
-    awaitReady();
+    TestServer.serveAll(servers.values());
     return urls;
   }
 
@@ -183,7 +183,7 @@ class SeveralMembersTest {
         Map.of("a", scheme + "://" + directory.resolve("a.sock"), "b", scheme + "://" + directory.resolve("b.sock"));
     String tls = "--peer-auto-tls=" + scheme.equals("unixs");
     urls.forEach((name, url) -> start(config(name, url, tls, "--initial-cluster=" + text(urls))));
-    awaitReady();
+    TestServer.serveAll(servers.values());
     put(server("a"), "key");
     mustHave(server("b"), "key");
   }
@@ -221,7 +221,7 @@ class SeveralMembersTest {
     Map<String, String> urls = new LinkedHashMap<>(Map.of("m0", freeUrl(), "m1", freeUrl(), "m2", freeUrl()));
     String list = "--initial-cluster=" + text(urls);
     urls.forEach((name, url) -> start(config(name, url, list)));
-    awaitReady();
+    TestServer.serveAll(servers.values());
     removed("m2").stop();
     for (String name : List.of("m0", "m1")) {
       urls.put(name, freeUrl());

@@ -17,6 +17,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -69,6 +70,21 @@ public final class TestServer {
     server.whenReady().get(30, TimeUnit.SECONDS);
     server.serveClients();
     return server;
+  }
+
+  /// Serves clients once the members have a leader. The first member campaigns at once, which saves the wait for an
+  /// election timeout.
+  static void serveAll(Collection<EtcdServer> servers) throws Exception {
+    Member first = servers.iterator().next().member();
+    Await.until(
+        "an election",
+        () -> {
+          first.campaignIfLeaderless();
+          return first.hasLeader();
+        });
+    for (EtcdServer server : servers) {
+      serve(server);
+    }
   }
 
   /// Stops a server whose clients have left, after it has released all their memory.

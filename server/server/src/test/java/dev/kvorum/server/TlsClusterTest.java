@@ -55,10 +55,7 @@ class TlsClusterTest {
           EtcdServer.start(
               TestServer.config(directory.resolve("m" + i), flags.toArray(String[]::new)), (what, cause) -> {}));
     }
-    for (EtcdServer server : servers) {
-      server.whenReady().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-      server.serveClients();
-    }
+    TestServer.serveAll(servers);
   }
 
   /// Over a connection of its own, by any member.

@@ -44,8 +44,10 @@ class RestoreRulesTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3})
   void onlyTheLatestSilentHistoryOfTheseMembersIsRestoredAndNoDataIsPassedOver(int count) {
-    for (List<Shape> shapes : Combinations.of(shapes(), count)) {
-      List<StoredHistory> all = IntStream.range(0, count).mapToObj(n -> shapes.get(n).history(n)).toList();
+    List<List<StoredHistory>> table =
+        shapes().stream().map(shape -> LongStream.range(0, count).mapToObj(shape::history).toList()).toList();
+    for (List<List<StoredHistory>> rows : Combinations.of(table, count)) {
+      List<StoredHistory> all = IntStream.range(0, count).mapToObj(n -> rows.get(n).get(n)).toList();
       Decision decision = new RestoreRules(all, Set.of(RESERVED)).decide();
       boolean isSafe =
           switch (decision) {

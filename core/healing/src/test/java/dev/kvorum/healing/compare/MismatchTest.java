@@ -62,8 +62,14 @@ class MismatchTest {
   void thisMemberIsFoundWrongExactlyIfAMajorityOfOthersAgreesAgainstItTwice(int size) {
     List<String> polls =
         Combinations.of(List.of("a", "b", "c", "-"), size - 1).stream().map(all -> "a" + String.join("", all)).toList();
-    for (String first : polls) {
-      for (String second : polls) {
+    MembershipView membership = membership(polls.getFirst());
+    Map<String, SliceResult> results = new TreeMap<>();
+    polls.forEach(poll -> results.put(poll, result(poll)));
+    for (var firstPoll : results.entrySet()) {
+      for (var secondPoll : results.entrySet()) {
+        String first = firstPoll.getKey();
+        String second = secondPoll.getKey();
+        Mismatch found = Mismatch.of(1, membership, firstPoll.getValue(), secondPoll.getValue());
         String repeated =
             IntStream.range(1, size)
                 .filter(i -> first.charAt(i) == 'b' || first.charAt(i) == 'c')
@@ -72,7 +78,7 @@ class MismatchTest {
         boolean isOutvoted =
             "bc".chars().anyMatch(hash -> repeated.chars().filter(each -> each == hash).count() > size / 2);
 
-        assertThat(verdict(first, second) == Mismatch.Verdict.THIS_MEMBER_DIFFERS)
+        assertThat(found != null && found.verdict() == Mismatch.Verdict.THIS_MEMBER_DIFFERS)
             .as("%s, then %s", first, second)
             .isEqualTo(isOutvoted);
       }

@@ -22,9 +22,10 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.peer.RemoteCluster;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.testing.Combinations;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,8 +47,9 @@ class EntryRulesTest {
   void oneMemberFoundsAndOnlyIfAllHaveBeenEmptyForAWhile(int size) {
     for (long self : List.of(1, size)) {
       MemberConfig config = config(self, size);
+      Function<List<Other>, Answers> answersOf = answers(config, self, size);
       for (List<Other> others : Combinations.of(List.of(Other.values()), size - 1)) {
-        Answers answers = answers(config, self, others);
+        Answers answers = answersOf.apply(others);
         boolean areAllEmpty = others.stream().allMatch(Other.EMPTY::equals);
 
         assertThat(founds(new EntryRules(config, ID, 0, MayFound.EMPTY, answers, LONG_NANOS)))
@@ -66,14 +68,16 @@ class EntryRulesTest {
   void oneMemberRestoresAndOnlyIfAllAreEmptyAndHaveTheFlag(int size) {
     for (long self : List.of(1, size)) {
       MemberConfig config = config(self, size);
+      Function<List<Other>, Answers> answersOf = answers(config, self, size);
       for (List<Other> others : Combinations.of(List.of(Other.values()), size - 1)) {
-        Answers answers = answers(config, self, others);
+        Answers answers = answersOf.apply(others);
         boolean restores = self == 1 && List.of(Other.RESTORING, Other.ONLY_RESTORING).containsAll(others);
         for (MayFound own : List.of(MayFound.RESTORED, MayFound.RESTORED_OR_EMPTY)) {
           EntryRules rules = new EntryRules(config, ID, 0, own, answers, LONG_NANOS);
-          assertThat(founds(rules)).isFalse();
-          assertThat(rules.decide() instanceof Decision.Restore).as("%d beside %s", self, others).isEqualTo(restores);
-          if (rules.decide() instanceof Decision.Restore(Decision withoutBackup)) {
+          Decision decision = rules.decide();
+          assertThat(decision instanceof Decision.Enter(Origin.Founder _)).isFalse();
+          assertThat(decision instanceof Decision.Restore).as("%d beside %s", self, others).isEqualTo(restores);
+          if (decision instanceof Decision.Restore(Decision withoutBackup)) {
             assertThat(withoutBackup instanceof Decision.Enter)
                 .isEqualTo(own == MayFound.RESTORED_OR_EMPTY && !others.contains(Other.ONLY_RESTORING));
             assertThat(new EntryRules(config, ID, 0, own, answers, 0).decide()).isInstanceOf(Decision.Wait.class);
@@ -87,8 +91,9 @@ class EntryRulesTest {
   @ValueSource(ints = {2, 3, 4, 5})
   void aMemberJoinsOnlyOneClusterAndUnderAnIdThatHasNeverBeenUsed(int size) {
     MemberConfig config = config(1, size);
+    Function<List<Other>, Answers> answersOf = answers(config, 1, size);
     for (List<Other> others : Combinations.of(List.of(Other.values()), size - 1)) {
-      Answers answers = answers(config, 1, others);
+      Answers answers = answersOf.apply(others);
       boolean mayJoin =
           others.contains(Other.LEADER_WITH_ID)
               && !others.contains(Other.LEADER_WITH_USED_ID)
@@ -171,32 +176,37 @@ class EntryRulesTest {
     return rules.decide() instanceof Decision.Enter(Origin.Founder _);
   }
 
-  private static Answers answers(MemberConfig config, long self, List<Other> others) {
-    List<ClusterMember> members = voters(others.size() + 1).stream().filter(each -> each.id() != self).toList();
-    ListedMember added = Statuses.listed(ClusterMember.learner(ID, urls(self)));
-    List<Answers.Answer> answers = new ArrayList<>();
-    for (Other other : others) {
-      long n = members.get(answers.size()).id();
-      MemberStatus.Builder status = running(n, members);
-      MemberStatus.Builder empty = MemberStatus.newBuilder().setPhase(MemberStatus.Phase.CANDIDATE).setMemberId(n);
-      LeaderRecord.Builder record = LeaderRecord.newBuilder().setTerm(5);
-      answers.add(
-          switch (other) {
-            case SILENT -> failure(n, GrpcCode.UNAVAILABLE);
-            case ETCD -> failure(n, GrpcCode.UNIMPLEMENTED);
-            case EMPTY -> answer(n, empty.setFoundingHash(EntryRules.foundingHash(config, MayFound.EMPTY)));
-            case EMPTY_WITH_OTHER_LIST -> answer(n, empty.setFoundingHash(1));
-            case RESTORING, ONLY_RESTORING -> {
-              empty.setFoundingHash(EntryRules.foundingHash(config, MayFound.RESTORED));
-              yield answer(n, empty.setOnlyRestores(other == Other.ONLY_RESTORING));
-            }
-            case FOLLOWER -> answer(n, status);
-            case OF_OTHER_CLUSTER -> answer(n, status.setClusterId(OTHER_CLUSTER));
-            case LEADER -> answer(n, status.setRecord(record));
-            case LEADER_WITH_ID -> answer(n, status.addMembers(added).setRecord(record));
-            case LEADER_WITH_USED_ID -> answer(n, status.addMembers(added).setRecord(record.setMatchIndex(3)));
-          });
-    }
-    return new Answers(answers, null);
+  /// Builds each answer once, because there are thousands of combinations.
+  private static Function<List<Other>, Answers> answers(MemberConfig config, long self, int size) {
+    List<ClusterMember> members = voters(size).stream().filter(each -> each.id() != self).toList();
+    List<List<Answers.Answer>> table =
+        members.stream()
+            .map(member -> Stream.of(Other.values()).map(as -> answerOf(member.id(), as, config, members)).toList())
+            .toList();
+    return others ->
+        new Answers(
+            IntStream.range(0, size - 1).mapToObj(i -> table.get(i).get(others.get(i).ordinal())).toList(), null);
+  }
+
+  private static Answers.Answer answerOf(long n, Other other, MemberConfig config, List<ClusterMember> members) {
+    ListedMember added = Statuses.listed(ClusterMember.learner(ID, config.advertised().peer()));
+    MemberStatus.Builder status = running(n, members);
+    MemberStatus.Builder empty = MemberStatus.newBuilder().setPhase(MemberStatus.Phase.CANDIDATE).setMemberId(n);
+    LeaderRecord.Builder record = LeaderRecord.newBuilder().setTerm(5);
+    return switch (other) {
+      case SILENT -> failure(n, GrpcCode.UNAVAILABLE);
+      case ETCD -> failure(n, GrpcCode.UNIMPLEMENTED);
+      case EMPTY -> answer(n, empty.setFoundingHash(EntryRules.foundingHash(config, MayFound.EMPTY)));
+      case EMPTY_WITH_OTHER_LIST -> answer(n, empty.setFoundingHash(1));
+      case RESTORING, ONLY_RESTORING -> {
+        empty.setFoundingHash(EntryRules.foundingHash(config, MayFound.RESTORED));
+        yield answer(n, empty.setOnlyRestores(other == Other.ONLY_RESTORING));
+      }
+      case FOLLOWER -> answer(n, status);
+      case OF_OTHER_CLUSTER -> answer(n, status.setClusterId(OTHER_CLUSTER));
+      case LEADER -> answer(n, status.setRecord(record));
+      case LEADER_WITH_ID -> answer(n, status.addMembers(added).setRecord(record));
+      case LEADER_WITH_USED_ID -> answer(n, status.addMembers(added).setRecord(record.setMatchIndex(3)));
+    };
   }
 }

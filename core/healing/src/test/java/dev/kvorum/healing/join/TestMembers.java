@@ -10,12 +10,20 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /// Member `n` has the ID `n`, the name `mn` and one peer URL.
 final class TestMembers {
   static final long CLUSTER = 77;
   static final long OTHER_CLUSTER = 78;
+
+  /// The tests of all inputs ask for the same few values many thousand times.
+  private static final List<List<ClusterMember>> VOTERS =
+      IntStream.range(0, 10).mapToObj(count -> LongStream.rangeClosed(1, count).mapToObj(n -> voter(n)).toList())
+          .toList();
+  private static final Map<List<Long>, MemberConfig> CONFIGS = new ConcurrentHashMap<>();
 
   private TestMembers() {}
 
@@ -32,11 +40,15 @@ final class TestMembers {
   }
 
   static List<ClusterMember> voters(int count) {
-    return LongStream.rangeClosed(1, count).mapToObj(TestMembers::voter).toList();
+    return VOTERS.get(count);
   }
 
   /// Of member `n` in a list of `count`.
   static MemberConfig config(long n, int count) {
+    return CONFIGS.computeIfAbsent(List.of(n, (long) count), _ -> newConfig(n, count));
+  }
+
+  private static MemberConfig newConfig(long n, int count) {
     Map<String, List<String>> listed = new TreeMap<>();
     voters(count).forEach(member -> listed.put(member.name(), member.peerUrlsOrNone()));
     return MemberConfig.of("m" + n, Path.of("/data"))

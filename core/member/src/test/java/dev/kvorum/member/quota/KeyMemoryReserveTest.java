@@ -10,7 +10,6 @@ import static dev.kvorum.member.quota.Writes.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.EtcdException;
-import dev.kvorum.env.Disks;
 import dev.kvorum.member.LiveMember;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.MemoryBudget;
@@ -33,7 +32,7 @@ class KeyMemoryReserveTest {
         LiveMember.config(directory)
             .withLog(log -> log.withWal(log.wal().withUnsafeNoSync(true)))
             .withBackend(backend -> backend.withCommitNanos(1_000_000));
-    return LiveMember.start(config, Disks.ofThisMachine(), new MemoryBudget(memoryBytes));
+    return LiveMember.start(config, new MemoryBudget(memoryBytes));
   }
 
   private static boolean passes(LiveMember live, Op write) throws InterruptedException {

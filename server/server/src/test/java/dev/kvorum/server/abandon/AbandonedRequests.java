@@ -153,7 +153,8 @@ public abstract class AbandonedRequests {
             .invoke(
                 new ObjectName("com.sun.management:type=DiagnosticCommand"), "gcClassHistogram",
                 new Object[] {new String[0]}, new String[] {String[].class.getName()});
-    return sum(CALL_OBJECTS, histogram.toString());
+    return histogram.toString().lines().filter(line -> line.contains("Call"))
+        .mapToLong(line -> sum(CALL_OBJECTS, line + " ")).sum();
   }
 
   private static long sum(Pattern numbers, String text) {

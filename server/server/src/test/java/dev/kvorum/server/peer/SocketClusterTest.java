@@ -2,11 +2,11 @@ package dev.kvorum.server.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.member.LiveMember;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.testing.Await;
-import dev.kvorum.testing.Tier;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -67,10 +67,8 @@ class SocketClusterTest {
         MemberConfig.of(name, root.resolve(name))
             .withAdvertised(List.of(port.url().text()), List.of("http://127.0.0.1:1"))
             .withCluster(cluster -> cluster.withInitial(founders))
-            // a leader resigns over a slow sync
-            .withLog(log -> log.withWal(log.wal().withUnsafeNoSync(Tier.current() != Tier.LONG)))
             .withLog(log -> log.withSnapshotEntries(200).withCatchupEntries(50));
-    return new TestMember(config, port, loops, services, nanosPerEntry);
+    return new TestMember(LiveMember.withoutSyncs(config), port, loops, services, nanosPerEntry);
   }
 
   private void restart(int at) throws Exception {

@@ -189,13 +189,13 @@ class StreamCodecTest {
 
   @Test
   void entriesWithoutEndAreRefused() throws Exception {
-    AppendStreamCodec.Decoder decoder = appends();
+    AppendStreamCodec.Decoder decoder = new AppendStreamCodec.Decoder(LEADER, FOLLOWER, 16 << 20);
     decode(decoder, hex("01 ffffffffffffffff"));
     byte[] emptyEntries = new byte[1 << 20];
     assertThatExceptionOfType(WireFormatException.class)
         .isThrownBy(
             () -> {
-              for (int i = 0; i < 1_000; i++) {
+              for (int i = 0; i < 16; i++) {
                 decode(decoder, emptyEntries);
               }
             });

@@ -43,7 +43,7 @@ class IdentityTest {
     for (String algorithm : new String[] {"RSA", "EC", "Ed25519"}) {
       KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
       if (algorithm.equals("RSA")) {
-        generator.initialize(Tier.count(2_048, 3_072));
+        generator.initialize(Tier.count(1_024, 3_072));
       }
       KeyPair pair = generator.generateKeyPair();
       assertThat(KeyReader.read(Pem.blocksOf(Pem.encode("PRIVATE KEY", pair.getPrivate().getEncoded()))))
