@@ -1,6 +1,7 @@
 package secure
 
 import (
+	"crypto"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -18,7 +19,7 @@ import (
 // authority signs certificates for one test.
 type authority struct {
 	dir  string
-	key  *ecdsa.PrivateKey
+	key  crypto.Signer
 	cert *x509.Certificate
 	File string
 }
@@ -73,33 +74,44 @@ func (a *authority) issue(t *testing.T, name string, hosts []string, change func
 	return files
 }
 
-func (a *authority) sign(t *testing.T, template *x509.Certificate) (pair, *ecdsa.PrivateKey, *x509.Certificate) {
+// withKey replaces the new P-256 key that a certificate would get.
+func withKey(key crypto.Signer) change {
+	return func(c *x509.Certificate) { c.PublicKey = key }
+}
+
+func (a *authority) sign(t *testing.T, template *x509.Certificate) (pair, crypto.Signer, *x509.Certificate) {
 	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
+	key, chosen := template.PublicKey.(crypto.Signer)
+	if !chosen {
+		key = must(ecdsa.GenerateKey(elliptic.P256(), rand.Reader))
 	}
+	template.PublicKey = key.Public()
 	parent, signer := a.cert, a.key
 	if parent == nil {
 		parent, signer = template, key
 	}
-	der, err := x509.CreateCertificate(rand.Reader, template, parent, &key.PublicKey, signer)
-	if err != nil {
-		t.Fatal(err)
-	}
-	cert, err := x509.ParseCertificate(der)
-	if err != nil {
-		t.Fatal(err)
-	}
-	secret, err := x509.MarshalECPrivateKey(key)
-	if err != nil {
-		t.Fatal(err)
+	template.Raw = must(x509.CreateCertificate(rand.Reader, template, parent, key.Public(), signer))
+	cert, err := x509.ParseCertificate(template.Raw)
+	if err != nil { // a test has asked for a malformed certificate
+		cert = template
 	}
 	base := filepath.Join(a.dir, template.SerialNumber.String())
 	files := pair{base + ".pem", base + ".key"}
-	write(t, files.Cert, "CERTIFICATE", der)
-	write(t, files.Key, "EC PRIVATE KEY", secret)
+	write(t, files.Cert, "CERTIFICATE", cert.Raw)
+	if onCurve, ok := key.(*ecdsa.PrivateKey); ok {
+		write(t, files.Key, "EC PRIVATE KEY", must(x509.MarshalECPrivateKey(onCurve)))
+	} else {
+		write(t, files.Key, "PRIVATE KEY", must(x509.MarshalPKCS8PrivateKey(key)))
+	}
 	return files, key, cert
+}
+
+// must is for errors that only a mistake in a test can cause.
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
 }
 
 // revoke writes a list of certificates that were taken back.

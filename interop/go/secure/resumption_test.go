@@ -5,41 +5,30 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"io"
 	"testing"
 	"time"
 
 	"kvorum.dev/interop/harness"
 )
 
-// visit makes one request on a new connection, and says whether its session was resumed.
-func visit(m *harness.Member, config *tls.Config) (resumed bool, err error) {
-	connection, err := tls.Dial("tcp", m.Endpoint(), config)
-	if err != nil {
-		return false, err
-	}
-	defer connection.Close()
-	connection.SetDeadline(time.Now().Add(patience))
-	fmt.Fprint(connection, "GET /version HTTP/1.0\r\n\r\n") // after a failure, the read has the server's alert
-	_, err = io.ReadFull(connection, make([]byte, 1))
-	return connection.ConnectionState().DidResume, err
-}
-
 // clientOf trusts ca, keeps its session, and shows the chain that chainBelow makes.
 func clientOf(t *testing.T, ca, root *authority, changes ...change) *tls.Config {
-	shown, _ := chainBelow(t, root, changes...)
-	roots := x509.NewCertPool()
-	roots.AddCert(ca.cert)
-	return &tls.Config{
-		RootCAs: roots, ClientSessionCache: tls.NewLRUClientSessionCache(1),
-		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &shown, nil },
-	}
+	config := chainBelow(t, root, changes...).client()
+	config.InsecureSkipVerify, config.RootCAs = false, x509.NewCertPool()
+	config.RootCAs.AddCert(ca.cert)
+	config.ClientSessionCache = tls.NewLRUClientSessionCache(1)
+	return config
 }
 
-func startWithClientAuth(t *testing.T, ca *authority) *harness.Member {
+// startWithClientAuth starts a member that has a certificate of ca, and trusts ca and the others.
+func startWithClientAuth(t *testing.T, ca *authority, others ...*authority) *harness.Member {
+	trusted := []string{ca.File}
+	for _, other := range others {
+		trusted = append(trusted, other.File)
+	}
 	server := ca.issue(t, "server", loopback, nil)
 	m := overTLS(t, "ours", harness.Subject(),
-		"--cert-file="+server.Cert, "--key-file="+server.Key, "--trusted-ca-file="+ca.File, "--client-cert-auth")
+		"--cert-file="+server.Cert, "--key-file="+server.Key, "--trusted-ca-file="+joined(t, trusted...), "--client-cert-auth")
 	m.Start(t)
 	return m
 }

@@ -5,11 +5,13 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/asn1"
+	"encoding/pem"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"net"
-	"net/http"
-	"net/url"
+	"net/netip"
+	"regexp"
 	"slices"
 	"testing"
 	"time"
@@ -21,59 +23,95 @@ type change = func(*x509.Certificate)
 
 func unchanged(*x509.Certificate) {}
 
+// link is a certificate that a client shows, with its key and its issuer.
+type link struct {
+	*authority
+	issuer *authority
+}
+
+// chain is what a client shows, its own certificate first.
+type chain []link
+
 // chainBelow issues a client certificate below root. Each change but the last
 // makes an intermediate, and the last one is for the client.
-func chainBelow(t *testing.T, root *authority, changes ...change) (tls.Certificate, []*x509.Certificate) {
+func chainBelow(t *testing.T, root *authority, changes ...change) (shown chain) {
 	t.Helper()
-	var chain []*x509.Certificate
 	issuer := root
 	for i, change := range changes[:len(changes)-1] {
-		issuer = issuer.appoint(t, fmt.Sprint("intermediate ", i), change)
-		chain = slices.Insert(chain, 0, issuer.cert)
+		shown = slices.Insert(shown, 0, link{issuer.appoint(t, fmt.Sprint("intermediate ", i), change), issuer})
+		issuer = shown[0].authority
 	}
 	template := draft("user.example.net")
 	changes[len(changes)-1](template)
 	_, key, leaf := issuer.sign(t, template)
-	chain = slices.Insert(chain, 0, leaf)
-	shown := tls.Certificate{PrivateKey: key}
-	for _, c := range chain {
-		shown.Certificate = append(shown.Certificate, c.Raw)
-	}
-	return shown, chain
+	return slices.Insert(shown, 0, link{&authority{key: key, cert: leaf}, issuer})
 }
 
-// accepts tells whether a member answers a client. A refusal must be in the member's log.
-func accepts(t *testing.T, m *harness.Member, shown tls.Certificate) bool {
-	t.Helper()
-	client := http.Client{Timeout: patience, Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{
-		InsecureSkipVerify:   true,
-		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &shown, nil },
-	}}}
-	from := len(m.Process().Output())
-	response, err := client.Get("https://" + m.Endpoint() + "/version")
-	if err != nil {
-		for deadline := time.Now().Add(patience); rejection(m, from, byTheServer) != nil; time.Sleep(2 * time.Millisecond) {
-			if time.Now().After(deadline) {
-				t.Fatalf("%v: %v", err, rejection(m, from, byTheServer))
-			}
-		}
-		return false
+// client shows the chain to any server.
+func (c chain) client() *tls.Config {
+	shown := &tls.Certificate{PrivateKey: c[0].key}
+	for _, each := range c {
+		shown.Certificate = append(shown.Certificate, each.cert.Raw)
 	}
-	return response.Body.Close() == nil
+	return &tls.Config{
+		InsecureSkipVerify:   true,
+		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return shown, nil },
+	}
+}
+
+func (c chain) String() (text string) {
+	for _, each := range c {
+		text += string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: each.cert.Raw}))
+	}
+	return text
+}
+
+// visit makes one request on a new connection, and says whether its session was resumed.
+func visit(m *harness.Member, config *tls.Config) (resumed bool, err error) {
+	connection, err := tls.Dial("tcp", m.Endpoint(), config)
+	if err != nil {
+		return false, err
+	}
+	defer connection.Close()
+	connection.SetDeadline(time.Now().Add(patience))
+	fmt.Fprint(connection, "GET /version HTTP/1.0\r\n\r\n") // after a failure, the read has the server's alert
+	_, err = io.ReadFull(connection, make([]byte, 1))
+	return connection.ConnectionState().DidResume, err
+}
+
+// accepts tells whether a member answers a client. A refusal must be in the member's log, with such a reason.
+func accepts(t *testing.T, m *harness.Member, shown chain, reason *regexp.Regexp) bool {
+	t.Helper()
+	from := len(m.Process().Output())
+	_, err := visit(m, shown.client())
+	for deadline := time.Now().Add(patience); err != nil && rejection(m, from, reason) != nil; time.Sleep(2 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("%v: %v\n%v", err, rejection(m, from, reason), shown)
+		}
+	}
+	return err == nil
 }
 
 // goAccepts verifies a chain as etcd's server does.
-func goAccepts(chain []*x509.Certificate, roots ...*authority) error {
+func goAccepts(shown chain, roots []*authority) error {
 	options := x509.VerifyOptions{
 		Roots: x509.NewCertPool(), Intermediates: x509.NewCertPool(), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 	}
 	for _, root := range roots {
 		options.Roots.AddCert(root.cert)
 	}
-	for _, c := range chain[1:] {
+	var parsed []*x509.Certificate
+	for _, each := range shown {
+		c, err := x509.ParseCertificate(each.cert.Raw)
+		if err != nil {
+			return err
+		}
+		parsed = append(parsed, c)
+	}
+	for _, c := range parsed[1:] {
 		options.Intermediates.AddCert(c)
 	}
-	_, err := chain[0].Verify(options)
+	_, err := parsed[0].Verify(options)
 	return err
 }
 
@@ -88,80 +126,26 @@ func tagged(tag int, content ...byte) asn1.RawValue {
 	return asn1.RawValue{Class: asn1.ClassContextSpecific, Tag: tag, Bytes: content}
 }
 
-func some[T any](random *rand.Rand, oneIn int, values ...T) (chosen []T) {
-	if random.IntN(oneIn) == 0 {
-		for range 1 + random.IntN(2) {
-			chosen = append(chosen, values[random.IntN(len(values))])
-		}
-	}
-	return chosen
-}
-
-func randomNames(random *rand.Rand) change {
-	return func(c *x509.Certificate) {
-		c.DNSNames = some(random, 2, "a.test", "b.A.test", "*.a.test", "ba.test", "c.b.a.test", "a_1.a.test", "a.test.", "test")
-		c.IPAddresses = some(random, 3, net.ParseIP("10.1.2.3"), net.ParseIP("10.200.0.1"), net.ParseIP("fd00::1"))
-		c.EmailAddresses = some(random, 4, "x@a.test", "X@a.test", "x@B.a.test")
-		for _, text := range some(random, 4, "spiffe://a.test/x", "https://u@B.a.test:1", "urn:a.test", "https://10.1.2.3") {
-			uri, _ := url.Parse(text)
-			c.URIs = append(c.URIs, uri)
-		}
-	}
-}
-
-func randomNameConstraints(random *rand.Rand) change {
-	var ranges []*net.IPNet
-	for _, text := range []string{"10.0.0.0/9", "0.0.0.0/0", "fd00::/8"} {
-		_, network, _ := net.ParseCIDR(text)
-		ranges = append(ranges, network)
-	}
-	domains := []string{"a.test", ".a.test", "B.a.test", "test"}
-	mail := append([]string{"x@A.test"}, domains...)
-	return func(c *x509.Certificate) {
-		c.DNSNames = some(random, 8, "a.test", "ca.example")
-		c.PermittedDNSDomainsCritical = random.IntN(2) == 0
-		c.PermittedDNSDomains, c.ExcludedDNSDomains = some(random, 3, domains...), some(random, 5, domains...)
-		c.PermittedIPRanges, c.ExcludedIPRanges = some(random, 3, ranges...), some(random, 5, ranges...)
-		c.PermittedEmailAddresses, c.ExcludedEmailAddresses = some(random, 3, mail...), some(random, 5, mail...)
-		c.PermittedURIDomains, c.ExcludedURIDomains = some(random, 3, domains...), some(random, 5, domains...)
-	}
-}
-
-func randomPolicies(random *rand.Rand) change {
-	type oid = asn1.ObjectIdentifier
-	first, second, anyPolicy := oid{1, 2, 3}, oid{1, 2, 4}, oid{2, 5, 29, 32, 0}
-	return func(c *x509.Certificate) {
-		choices := [][][]oid{{{first}}, {{second}}, {{anyPolicy}}, {{first}, {second}}, {{first}, {anyPolicy}}}
-		if n := random.IntN(len(choices) + 1); n < len(choices) {
-			extension(false, choices[n], 2, 5, 29, 32)(c)
-		}
-		if mappings := some(random, 3, []oid{first, second}, []oid{second, first}); mappings != nil {
-			extension(true, mappings, 2, 5, 29, 33)(c)
-		}
-		if n := random.IntN(5); n < 3 {
-			extension(true, []asn1.RawValue{tagged(0, byte(n)), tagged(1, byte(random.IntN(3)))}, 2, 5, 29, 36)(c)
-		}
-		if n := random.IntN(6); n < 2 {
-			extension(true, n, 2, 5, 29, 54)(c)
-		}
-	}
-}
+var (
+	// documented matches Go's refusals of what docs/operating/security.md says that Kvorum accepts.
+	documented = regexp.MustCompile(`^x509: (SAN \w+ is malformed|cannot parse URI)`)
+	// byAnyParser also matches the errors of the TLS library, which reads a certificate first.
+	byAnyParser = regexp.MustCompile(`^tls: `)
+)
 
 func TestChainsAreVerifiedAsGoVerifiesThem(t *testing.T) {
+	count := harness.Count(t, "KVORUM_CHAINS", 20, 2000)
+	random := newChains(t, rand.New(rand.NewPCG(uint64(harness.Seed(t)), 0)), min(count/4, 50))
 	ca := newAuthority(t, "ca")
 	noSigner := newAuthority(t, "no signer", func(c *x509.Certificate) { c.KeyUsage = x509.KeyUsageCRLSign })
 	odd := newAuthority(t, "odd", extension(true, 1, 1, 2, 3, 4))
 	nameless := newAuthority(t, "")
-	roots := []*authority{ca, noSigner, odd, nameless}
-	server := ca.issue(t, "server", loopback, nil)
-	m := overTLS(t, "ours", harness.Subject(), "--cert-file="+server.Cert, "--key-file="+server.Key, "--client-cert-auth",
-		"--trusted-ca-file="+joined(t, ca.File, noSigner.File, odd.File, nameless.File))
-	m.Start(t)
-	compare := func(name string, root *authority, changes ...change) bool {
-		shown, chain := chainBelow(t, root, changes...)
-		refusal := goAccepts(chain, roots...)
-		if accepts(t, m, shown) != (refusal == nil) {
-			t.Errorf("%s: the member disagrees with Go, which says %v\n%s", name, refusal, m.LogTail(1))
+	roots := append([]*authority{ca, noSigner, odd, nameless}, random.roots...)
+	m := startWithClientAuth(t, ca, roots[1:]...)
+	compare := func(name string, shown chain) bool {
+		refusal := goAccepts(shown, roots)
+		if accepts(t, m, shown, byTheServer) != (refusal == nil) {
+			t.Errorf("%s: the member disagrees with Go, which says %v\n%s\n%v", name, refusal, m.LogTail(1), shown)
 		}
 		return refusal == nil
 	}
@@ -172,6 +156,20 @@ func TestChainsAreVerifiedAsGoVerifiesThem(t *testing.T) {
 	unread := []any{asn1.RawValue{Class: asn1.ClassContextSpecific, IsCompound: true, Bytes: []byte{0x30, 3, 0x88, 1, 42}}}
 	// the JDK drops all alternative names if one is a URI without a scheme
 	hidden := extension(false, []asn1.RawValue{tagged(2, []byte("b.test")...), tagged(6, []byte("//a.test")...)}, 2, 5, 29, 17)
+	commonName := func(tag int, text string) change {
+		value := asn1.RawValue{Tag: tag, Bytes: []byte(text)}
+		return func(c *x509.Certificate) {
+			c.RawSubject = must(asn1.Marshal(pkix.RDNSequence{{{Type: []int{2, 5, 4, 3}, Value: value}}}))
+		}
+	}
+	raw := func(id int, der ...byte) change { return extension(false, asn1.RawValue{FullBytes: der}, 2, 5, 29, id) }
+	network := func(ip string, mask ...byte) change {
+		return func(c *x509.Certificate) {
+			c.PermittedIPRanges = []*net.IPNet{{IP: must(netip.ParseAddr(ip)).AsSlice(), Mask: mask}}
+		}
+	}
+	mapped := extension(false, []asn1.RawValue{tagged(7, net.ParseIP("10.1.2.3")...)}, 2, 5, 29, 17)
+	mail := func(c *x509.Certificate) { c.EmailAddresses = []string{"x..y@a.test"} }
 	for name, c := range map[string]struct {
 		root    *authority
 		changes []change
@@ -190,20 +188,40 @@ func TestChainsAreVerifiedAsGoVerifiesThem(t *testing.T) {
 		"a leaf without a subject":               {ca, []change{func(c *x509.Certificate) { c.Subject = pkix.Name{} }}, true},
 		"a root without a name":                  {nameless, []change{unchanged}, true},
 		"another root without a name":            {newAuthority(t, ""), []change{unchanged}, false},
+		"a user name that is not UTF-8":          {ca, []change{commonName(asn1.TagUTF8String, "r\xffot")}, false},
+		"an underscore in a printable string":    {ca, []change{commonName(asn1.TagPrintableString, "a_b")}, false},
+		"a user name in Latin-1":                 {ca, []change{commonName(asn1.TagT61String, "r\xf6ot")}, true},
+		"a CA by a truth value that is not DER":  {ca, []change{raw(19, 0x30, 3, 1, 1, 1), unchanged}, false},
+		"a CA with an empty key usage":           {ca, []change{raw(15, 3, 1, 0), unchanged}, true},
+		"a malformed key identifier":             {ca, []change{raw(14, 5, 0)}, false},
+		"a repeated policy":                      {ca, []change{raw(32, 0x30, 10, 0x30, 3, 6, 1, 42, 0x30, 3, 6, 1, 42)}, false},
+		"a mask with a gap":                      {ca, []change{network("10.0.0.0", 255, 0, 255, 0), unchanged}, false},
+		"IPv4 in a constraint for IPv6":          {ca, []change{network("::", make([]byte, 16)...), mapped}, false},
+		"a malformed mailbox below a constraint": {ca, []change{bound, mail}, false},
 	} {
-		if compare(name, c.root, c.changes...) != c.valid {
+		if compare(name, chainBelow(t, c.root, c.changes...)) != c.valid {
 			t.Errorf("%s: Go says valid: %v", name, !c.valid)
 		}
 	}
 
-	random := rand.New(rand.NewPCG(uint64(harness.Seed(t)), 0))
-	constraints, policies := randomNameConstraints(random), randomPolicies(random)
 	verdicts := map[string]int{}
-	for i := range harness.Count(t, "KVORUM_CHAINS", 40, 2000) {
-		verdicts[fmt.Sprint("names ", compare(fmt.Sprint("names ", i), ca, constraints, constraints, randomNames(random)))]++
-		verdicts[fmt.Sprint("policies ", compare(fmt.Sprint("policies ", i), ca, policies, policies, policies))]++
+	for i := range count {
+		for kind, shown := range map[string]chain{
+			"names":    chainBelow(t, ca, random.constraints, random.constraints, random.names),
+			"policies": chainBelow(t, ca, random.policies, random.policies, random.policies),
+			"mixed":    random.mixed(),
+		} {
+			verdicts[fmt.Sprint(kind, " ", compare(fmt.Sprint(kind, " ", i), shown))]++
+		}
+		// The JDK and BoringSSL refuse some encodings that Go accepts, so only one direction counts.
+		shown, damage := random.damaged(ca)
+		refusal, accepted := goAccepts(shown, roots), accepts(t, m, shown, byAnyParser)
+		if accepted && refusal != nil && !documented.MatchString(refusal.Error()) {
+			t.Errorf("damaged %d, %s: the member accepts what Go refuses: %v\n%v", i, damage, refusal, shown)
+		}
+		verdicts[fmt.Sprint("damaged ", accepted)]++
 	}
-	if t.Log(verdicts); len(verdicts) != 4 {
+	if t.Log(verdicts); len(verdicts) != 8 {
 		t.Error("the chains are not both accepted and refused")
 	}
 }

@@ -24,8 +24,13 @@ public final class Authorities {
   /// Certificates in DER. A machine has over a hundred, and a handshake parses only those that it needs.
   private final Map<ByteBuffer, Set<ByteBuffer>> bySubject = new HashMap<>();
 
-  private final Map<ByteBuffer, List<ChainLink>> parsed = new ConcurrentHashMap<>();
+  private final Map<ByteBuffer, Namesakes> parsed = new ConcurrentHashMap<>();
   private final List<X509Certificate> advertised;
+
+  /// The roots with one subject.
+  ///
+  /// @param malformed the errors of those that Go would not parse
+  record Namesakes(List<ChainLink> usable, List<String> malformed) {}
 
   private Authorities(List<byte[]> roots, List<X509Certificate> advertised) {
     this.advertised = advertised;
@@ -105,40 +110,37 @@ public final class Authorities {
 
   private void check(List<X509Certificate> shown, ByteBuffer usage, @Nullable Provider provider)
       throws CertificateException {
-    String objection;
+    Objection objection;
     try {
       List<ChainLink> links = new ArrayList<>();
       for (X509Certificate certificate : shown) {
         links.add(ChainLink.of(certificate));
       }
-      Instant now = Instant.now();
-      ChainLink leaf = links.remove(0);
-      objection = leaf.objection(now);
-      if (objection == null) {
-        objection = new ChainSearch(this, links, usage, now, provider).objection(leaf);
-      }
+      objection =
+          new ChainSearch(this, links.subList(1, links.size()), usage, Instant.now(), provider).objection(links.get(0));
     } catch (IOException e) {
       throw new CertificateException("tls: failed to parse certificate: x509: " + e.getMessage(), e);
     }
     if (objection != null) {
-      throw new CertificateException(FAILED + "x509: " + objection);
+      CertificateException why = new CertificateException(FAILED + "x509: " + objection.text());
+      throw new RefusedCertificate(shown.get(0), objection.reason(), why);
     }
   }
 
-  /// The roots with exactly this encoded subject, without those that Go would not parse.
-  List<ChainLink> named(ByteBuffer subject) {
-    return bySubject.containsKey(subject) ? parsed.computeIfAbsent(subject, this::parse) : List.of();
+  /// The roots with exactly this encoded subject.
+  Namesakes named(ByteBuffer subject) {
+    return bySubject.containsKey(subject) ? parsed.computeIfAbsent(subject, this::parse) : parse(subject);
   }
 
-  private List<ChainLink> parse(ByteBuffer subject) {
-    List<ChainLink> roots = new ArrayList<>();
+  private Namesakes parse(ByteBuffer subject) {
+    Namesakes roots = new Namesakes(new ArrayList<>(), new ArrayList<>());
     for (ByteBuffer root : bySubject.getOrDefault(subject, Set.of())) {
       try {
-        roots.add(ChainLink.of(CertificateParser.parse(root.array())));
-      } catch (IOException | CertificateException malformed) {
-        continue;
+        roots.usable().add(ChainLink.of(CertificateParser.parse(root.array())));
+      } catch (IOException | CertificateException e) {
+        roots.malformed().add(String.valueOf(e.getMessage()));
       }
     }
-    return List.copyOf(roots);
+    return roots;
   }
 }

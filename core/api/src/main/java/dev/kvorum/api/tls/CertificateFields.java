@@ -34,8 +34,8 @@ record CertificateFields(ByteBuffer issuer, ByteBuffer subject, Map<ByteBuffer, 
   static final int URI = 0x86;
   static final int IP = 0x87;
 
+  static final int EXTENSIONS = 0xa3;
   private static final int VERSION = 0xa0;
-  private static final int EXTENSIONS = 0xa3;
 
   /// @param value not yet parsed
   record Extension(boolean critical, byte[] value) {}
@@ -44,9 +44,9 @@ record CertificateFields(ByteBuffer issuer, ByteBuffer subject, Map<ByteBuffer, 
     return ByteBuffer.wrap(Der.oid(oid).content());
   }
 
-  static CertificateFields of(X509Certificate certificate) throws IOException {
+  static byte[] encodingOf(X509Certificate certificate) throws IOException {
     try {
-      return of(certificate.getEncoded());
+      return certificate.getEncoded();
     } catch (CertificateEncodingException e) {
       throw new IOException("malformed certificate", e);
     }
@@ -57,11 +57,10 @@ record CertificateFields(ByteBuffer issuer, ByteBuffer subject, Map<ByteBuffer, 
     int issuer = issuerIndex(fields);
     Map<ByteBuffer, Extension> extensions = new HashMap<>();
     Der last = fields.get(fields.size() - 1);
-    for (Der extension : last.tag() == EXTENSIONS ? last.part(0).parts() : List.<Der>of()) {
-      List<Der> parts = extension.parts();
-      boolean critical = parts.size() > 2 && parts.get(1).number().signum() != 0;
-      Extension read = new Extension(critical, extension.part(parts.size() > 2 ? 2 : 1).content());
-      if (extensions.put(ByteBuffer.wrap(parts.get(0).content()), read) != null) {
+    for (Der extension : last.tag() == EXTENSIONS ? last.part(0).tagged(Der.SEQUENCE).parts() : List.<Der>of()) {
+      boolean hasFlag = extension.tagged(Der.SEQUENCE).parts().size() > 2;
+      byte[] value = extension.part(hasFlag ? 2 : 1).tagged(Der.OCTET_STRING).content();
+      if (extensions.put(extension.part(0).id(), new Extension(hasFlag && extension.part(1).truth(), value)) != null) {
         throw new IOException("certificate contains duplicate extensions");
       }
     }
@@ -92,9 +91,14 @@ record CertificateFields(ByteBuffer issuer, ByteBuffer subject, Map<ByteBuffer, 
   /// The entries of an extension that is a sequence; empty if the certificate does not have the extension.
   List<Der> entries(ByteBuffer id) throws IOException {
     Der value = value(id);
-    if (value != null && value.tag() != Der.SEQUENCE) {
-      throw new IOException("malformed extension");
-    }
-    return value == null ? List.of() : value.parts();
+    return value == null ? List.of() : value.tagged(Der.SEQUENCE).parts();
+  }
+
+  /// How many CAs may follow this one in a chain, by the basic constraints; -1 if these do not say that it is a CA.
+  int intermediatesMax() throws IOException {
+    List<Der> parts = entries(BASIC_CONSTRAINTS);
+    int flags = !parts.isEmpty() && parts.get(0).tag() == Der.BOOLEAN ? 1 : 0;
+    int count = parts.size() > flags ? parts.get(flags).tagged(Der.INTEGER).count() : Integer.MAX_VALUE;
+    return flags > 0 && parts.get(0).truth() ? count : -1;
   }
 }

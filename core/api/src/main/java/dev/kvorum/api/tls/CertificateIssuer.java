@@ -16,8 +16,6 @@ import java.util.List;
 /// @param key for ECDSA or RSA
 /// @param usesSha512 false for SHA-256
 public record CertificateIssuer(Der name, PrivateKey key, boolean usesSha512) {
-  private static final int UTC_TIME = 0x17;
-  private static final int GENERALIZED_TIME = 0x18;
   /// From then on years are written with four digits.
   private static final Instant LONG_YEARS = Instant.parse("2050-01-01T00:00:00Z");
 
@@ -69,6 +67,6 @@ public record CertificateIssuer(Der name, PrivateKey key, boolean usesSha512) {
   public static Der time(Instant at) {
     boolean isShort = at.isBefore(LONG_YEARS);
     DateTimeFormatter format = DateTimeFormatter.ofPattern((isShort ? "yy" : "yyyy") + "MMddHHmmss'Z'");
-    return Der.text(isShort ? UTC_TIME : GENERALIZED_TIME, format.withZone(ZoneOffset.UTC).format(at));
+    return Der.text(isShort ? Der.UTC_TIME : Der.GENERALIZED_TIME, format.withZone(ZoneOffset.UTC).format(at));
   }
 }

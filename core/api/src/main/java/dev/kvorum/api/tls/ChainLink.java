@@ -7,9 +7,11 @@ import java.security.GeneralSecurityException;
 import java.security.Provider;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
+import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,9 +28,6 @@ record ChainLink(X509Certificate certificate, CertificateFields fields) {
 
   private static final int RSA_BITS_MIN = 1024;
 
-  /// Larger keys would let the other side of a handshake use much processor time.
-  private static final int RSA_BITS_MAX = 8192;
-
   private static final Set<ByteBuffer> HANDLED =
       Set.of(
           CertificateFields.KEY_USAGE, CertificateFields.BASIC_CONSTRAINTS, CertificateFields.CRL_DISTRIBUTION_POINTS,
@@ -42,40 +41,41 @@ record ChainLink(X509Certificate certificate, CertificateFields fields) {
           "1.2.840.10045.4.3.2", "1.2.840.10045.4.3.3", "1.2.840.10045.4.3.4", "1.3.101.112");
 
   private static final String RSA_PSS = "1.2.840.113549.1.1.10";
+  private static final String ECDSA = "1.2.840.10045.";
+
+  private static final String UNSIGNED = "signature verification failure";
 
   /// @throws IOException if Go would not parse the certificate
   static ChainLink of(X509Certificate certificate) throws IOException {
-    CertificateFields fields = CertificateFields.of(certificate);
-    if (certificate.getSerialNumber().signum() < 0) {
-      throw new IOException("negative serial number");
-    }
-    for (Der name : fields.entries(CertificateFields.ALTERNATIVE_NAMES)) {
-      if (name.tag() == CertificateFields.IP && name.content().length != 4 && name.content().length != 16) {
-        throw new IOException("cannot parse IP address of length " + name.content().length);
-      }
+    byte[] encoded = CertificateFields.encodingOf(certificate);
+    CertificateFields fields = CertificateFields.of(encoded);
+    ExtensionSyntax.check(fields);
+    try {
+      CertificateSyntax.check(encoded, certificate.getPublicKey());
+    } catch (IllegalStateException e) { // Netty lets the JDK parse a certificate only when it is used
+      throw new IOException("malformed certificate", e);
     }
     return new ChainLink(certificate, fields);
   }
 
   /// Checks the extensions, the key and the dates.
-  @Nullable String objection(Instant now) throws IOException {
+  @Nullable Objection objection(Instant now) throws IOException {
     for (Map.Entry<ByteBuffer, CertificateFields.Extension> extension : fields.extensions().entrySet()) {
       if (extension.getValue().critical() && !isHandled(extension.getKey())) {
-        return "unhandled critical extension";
+        return new Objection("unhandled critical extension");
       }
     }
-    if (certificate.getPublicKey() instanceof RSAKey key) {
-      int bits = key.getModulus().bitLength();
-      if (bits < RSA_BITS_MIN || bits > RSA_BITS_MAX) {
-        return "unsupported RSA key size of " + bits + " bits";
-      }
+    if (certificate.getPublicKey() instanceof RSAKey key && key.getModulus().bitLength() < RSA_BITS_MIN) {
+      return new Objection("unsupported RSA key size of " + key.getModulus().bitLength() + " bits");
     }
     Instant from = certificate.getNotBefore().toInstant();
     Instant until = certificate.getNotAfter().toInstant();
     if (now.isBefore(from) || now.isAfter(until)) {
-      return "certificate has expired or is not yet valid: current time "
-          + now.truncatedTo(ChronoUnit.SECONDS)
-          + (now.isBefore(from) ? " is before " + from : " is after " + until);
+      return new Objection(
+          RefusedCertificate.Reason.EXPIRED,
+          "certificate has expired or is not yet valid: current time "
+              + now.truncatedTo(ChronoUnit.SECONDS)
+              + (now.isBefore(from) ? " is before " + from : " is after " + until));
     }
     return null;
   }
@@ -96,7 +96,7 @@ record ChainLink(X509Certificate certificate, CertificateFields fields) {
   /// @param preferred verifies the signature if it has the algorithm; null for the JDK's providers
   @Nullable String signatureObjection(ChainLink issuer, @Nullable Provider preferred) throws IOException {
     // only version 3 can say whether a certificate is a CA
-    boolean isLeaf = issuer.certificate.getVersion() >= 3 && issuer.certificate.getBasicConstraints() < 0;
+    boolean isLeaf = issuer.certificate.getVersion() >= 3 && issuer.fields.intermediatesMax() < 0;
     if (isLeaf || !issuer.maySignCertificates()) {
       return "invalid signature: parent certificate cannot sign this kind of certificate";
     }
@@ -104,8 +104,8 @@ record ChainLink(X509Certificate certificate, CertificateFields fields) {
       if (!hasSecureSignature()) {
         return "cannot verify signature: insecure algorithm " + certificate.getSigAlgName();
       }
-      if (issuer.certificate.getPublicKey() instanceof RSAKey key && key.getModulus().bitLength() > RSA_BITS_MAX) {
-        return "cannot verify signature: the RSA key is too large";
+      if (certificate.getSigAlgOID().startsWith(ECDSA) && !hasPositiveNumbers(certificate.getSignature())) {
+        return UNSIGNED;
       }
       if (preferred != null && preferred.getService("Signature", certificate.getSigAlgName()) != null) {
         certificate.verify(issuer.certificate.getPublicKey(), preferred);
@@ -113,17 +113,22 @@ record ChainLink(X509Certificate certificate, CertificateFields fields) {
         certificate.verify(issuer.certificate.getPublicKey());
       }
       return null;
-    } catch (GeneralSecurityException e) {
-      return "signature verification failure";
+    } catch (GeneralSecurityException | IOException e) {
+      return UNSIGNED;
     }
+  }
+
+  /// The JDK ignores the signs of the two numbers.
+  private static boolean hasPositiveNumbers(byte[] signature) throws IOException {
+    Der numbers = Der.parse(signature);
+    return numbers.part(0).number().signum() > 0 && numbers.part(1).number().signum() > 0;
   }
 
   private boolean maySignCertificates() throws IOException {
     Der usage = fields.value(CertificateFields.KEY_USAGE);
-    if (usage == null) {
-      return true;
-    }
-    return usage.content().length > 1 && (usage.content()[1] & CERTIFICATE_SIGNING) != 0;
+    byte[] bits = Arrays.copyOf(usage == null ? new byte[0] : usage.content(), 3);
+    boolean isEmpty = bits[1] == 0 && bits[2] >= 0; // of the nine bits that have a meaning
+    return isEmpty || (bits[1] & CERTIFICATE_SIGNING) != 0;
   }
 
   private boolean hasSecureSignature() throws GeneralSecurityException, IOException {
@@ -132,8 +137,10 @@ record ChainLink(X509Certificate certificate, CertificateFields fields) {
     }
     AlgorithmParameters parameters = AlgorithmParameters.getInstance("RSASSA-PSS");
     parameters.init(certificate.getSigAlgParams());
-    String digest = parameters.getParameterSpec(PSSParameterSpec.class).getDigestAlgorithm();
-    return List.of("SHA-256", "SHA-384", "SHA-512").contains(digest);
+    PSSParameterSpec pss = parameters.getParameterSpec(PSSParameterSpec.class);
+    return List.of("SHA-256", "SHA-384", "SHA-512").contains(pss.getDigestAlgorithm())
+        && pss.getMGFParameters() instanceof MGF1ParameterSpec mask
+        && mask.getDigestAlgorithm().equals(pss.getDigestAlgorithm());
   }
 
   /// @param usage an extended key usage
@@ -145,10 +152,20 @@ record ChainLink(X509Certificate certificate, CertificateFields fields) {
             .anyMatch(listed -> listed.equals(usage) || listed.equals(ANY_USAGE));
   }
 
-  /// Whether both have the same subject and key, so that a chain with both would contain a loop.
+  /// Whether the key is of a type that signs handshakes in Go. The JDK's TLS also takes Ed448 and DSA.
+  boolean hasHandshakeKey() throws IOException {
+    return KeyReader.isKnown(Der.parse(certificate.getPublicKey().getEncoded()).part(0).part(0));
+  }
+
+  /// Whether both have the same subject, key and alternative names, so that a chain with both would contain a loop.
   boolean isSameEntity(ChainLink other) {
     return fields.subject().equals(other.fields.subject())
         && certificate.getPublicKey().equals(other.certificate.getPublicKey())
-        && SubjectNames.of(certificate).equals(SubjectNames.of(other.certificate));
+        && Arrays.equals(alternativeNames(), other.alternativeNames());
+  }
+
+  private byte @Nullable [] alternativeNames() {
+    CertificateFields.Extension names = fields.extensions().get(CertificateFields.ALTERNATIVE_NAMES);
+    return names == null ? null : names.value();
   }
 }

@@ -23,7 +23,11 @@ final class ChainSearch {
   /// Bounds the work for one handshake, as in Go.
   private static final int SIGNATURES_MAX = 100;
 
-  private static final String UNKNOWN = "certificate signed by unknown authority";
+  /// Bounds the work for name constraints, which grows with the product of names and constraints.
+  private static final int COMPARISONS_MAX = 250_000;
+
+  private static final Objection UNKNOWN =
+      new Objection(RefusedCertificate.Reason.UNKNOWN_AUTHORITY, "certificate signed by unknown authority");
 
   private final Authorities roots;
   private final List<ChainLink> intermediates;
@@ -35,7 +39,8 @@ final class ChainSearch {
   private final List<ChainLink> chain = new ArrayList<>();
 
   private int signatures;
-  private String failure = UNKNOWN;
+  private long comparisons;
+  private Objection failure = UNKNOWN;
 
   /// @param usage [#SERVER] or [#CLIENT]
   /// @param provider see [ChainLink#signatureObjection]
@@ -50,20 +55,28 @@ final class ChainSearch {
 
   /// Call it once.
   ///
-  /// @param leaf has passed [ChainLink#objection]
-  /// @return why there is no valid chain, in Go's words; null if there is one
+  /// @return null if there is a valid chain
   /// @throws IOException if a certificate is malformed
-  @Nullable String objection(ChainLink leaf) throws IOException {
+  @Nullable Objection objection(ChainLink leaf) throws IOException {
+    if (!passes(leaf.hasHandshakeKey() ? leaf.objection(now) : new Objection("unsupported type of public key"))) {
+      return failure;
+    }
     chain.add(leaf);
-    if (roots.named(leaf.fields().subject()).stream().anyMatch(root -> root.certificate().equals(leaf.certificate()))) {
-      return chainObjection();
+    for (ChainLink root : roots.named(leaf.fields().subject()).usable()) {
+      if (root.certificate().equals(leaf.certificate())) {
+        return chainObjection();
+      }
     }
     return extend() ? null : failure;
   }
 
   private boolean extend() throws IOException {
     ByteBuffer issuer = chain.get(chain.size() - 1).fields().issuer();
-    for (ChainLink root : roots.named(issuer)) {
+    Authorities.Namesakes trusted = roots.named(issuer);
+    for (String malformed : trusted.malformed()) {
+      suspect(malformed + "\" while trying to parse a trusted certificate with the issuer's name");
+    }
+    for (ChainLink root : trusted.usable()) {
       if (leadsToValidChain(root, true)) {
         return true;
       }
@@ -78,7 +91,7 @@ final class ChainSearch {
 
   private boolean leadsToValidChain(ChainLink issuer, boolean root) throws IOException {
     if (++signatures > SIGNATURES_MAX) {
-      failure = "signature check attempts limit reached while verifying certificate chain";
+      failure = new Objection("signature check attempts limit reached while verifying certificate chain");
       return false;
     }
     if (chain.stream().anyMatch(issuer::isSameEntity)) {
@@ -86,12 +99,10 @@ final class ChainSearch {
     }
     String unsigned = chain.get(chain.size() - 1).signatureObjection(issuer, provider);
     if (unsigned != null) {
-      if (failure.equals(UNKNOWN)) {
-        String name = SubjectNames.commonName(issuer.certificate());
-        failure +=
-            " (possibly because of \"x509: " + unsigned + "\" while trying to verify candidate authority certificate \""
-                + (name == null ? "serial:" + issuer.certificate().getSerialNumber() : name) + "\")";
-      }
+      String name = SubjectNames.commonName(issuer.certificate());
+      suspect(
+          unsigned + "\" while trying to verify candidate authority certificate \""
+              + (name == null ? "serial:" + issuer.certificate().getSerialNumber() : name) + "\"");
       return false;
     }
     if (!passes(issuerObjection(issuer, root))) {
@@ -103,42 +114,54 @@ final class ChainSearch {
     return valid;
   }
 
-  private boolean passes(@Nullable String objection) {
+  /// Keeps the first possible cause of an unknown authority.
+  private void suspect(String cause) {
+    if (failure.equals(UNKNOWN)) {
+      failure = new Objection(UNKNOWN.reason(), UNKNOWN.text() + " (possibly because of \"x509: " + cause + ")");
+    }
+  }
+
+  private boolean passes(@Nullable Objection objection) {
     if (objection != null) {
       failure = objection;
     }
     return objection == null;
   }
 
-  private @Nullable String issuerObjection(ChainLink issuer, boolean root) throws IOException {
-    int intermediatesMax = issuer.certificate().getBasicConstraints();
+  private @Nullable Objection issuerObjection(ChainLink issuer, boolean root) throws IOException {
+    int intermediatesMax = issuer.fields().intermediatesMax();
     if (intermediatesMax < 0 && !root) {
-      return "certificate is not authorized to sign other certificates";
+      return new Objection("certificate is not authorized to sign other certificates");
     }
     if (intermediatesMax >= 0 && chain.size() - 1 > intermediatesMax) {
-      return "too many intermediates for path length constraint";
+      return new Objection("too many intermediates for path length constraint");
     }
     return issuer.objection(now);
   }
 
   /// The checks that need the whole chain.
-  private @Nullable String chainObjection() throws IOException {
+  private @Nullable Objection chainObjection() throws IOException {
     List<Der> namesBelow = new ArrayList<>();
     for (ChainLink link : chain) {
       if (!link.allows(usage)) {
-        return "certificate specifies an incompatible key usage";
+        return new Objection("certificate specifies an incompatible key usage");
       }
       NameConstraints constraints = NameConstraints.of(link.fields());
       for (int i = 0; constraints != null && i < namesBelow.size(); i++) {
+        comparisons += constraints.size();
+        if (comparisons > COMPARISONS_MAX) {
+          return new Objection("too many names and name constraints");
+        }
         String objection = constraints.objection(namesBelow.get(i));
         if (objection != null) {
-          return "a root or intermediate certificate is not authorized to sign for this name: " + objection;
+          return new Objection(
+              "a root or intermediate certificate is not authorized to sign for this name: " + objection);
         }
       }
       namesBelow.addAll(link.fields().entries(CertificateFields.ALTERNATIVE_NAMES));
     }
     return Policies.areValid(chain.stream().map(ChainLink::fields).toList())
         ? null
-        : "no valid chains built: 1 candidate chains with invalid policies";
+        : new Objection("no valid chains built: 1 candidate chains with invalid policies");
   }
 }

@@ -3,12 +3,15 @@ package dev.kvorum.api.tls;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 /// A value in DER, the notation of keys and certificates: a tag, the length, and content that may be values again.
+///
+/// Only the shortest encoding is read, and an `IOException` says that a value is malformed.
 ///
 /// @param content without tag and length
 public record Der(int tag, byte[] content) {
@@ -19,6 +22,8 @@ public record Der(int tag, byte[] content) {
   public static final int NULL = 0x05;
   public static final int OID = 0x06;
   public static final int UTF8_STRING = 0x0c;
+  public static final int UTC_TIME = 0x17;
+  public static final int GENERALIZED_TIME = 0x18;
   public static final int BMP_STRING = 0x1e;
   public static final int SEQUENCE = 0x30;
   public static final int SET = 0x31;
@@ -26,6 +31,9 @@ public record Der(int tag, byte[] content) {
   public static final Der TRUE = new Der(BOOLEAN, new byte[] {-1});
 
   private static final int LONG = 0x80;
+
+  /// These bits of a tag say that its number follows. Keys and certificates have no such tags.
+  private static final int LONG_TAG = 0x1f;
 
   public static Der of(int tag, Der... parts) {
     ByteArrayOutputStream content = new ByteArrayOutputStream();
@@ -87,13 +95,9 @@ public record Der(int tag, byte[] content) {
   }
 
   /// The one value that `bytes` are.
-  ///
-  /// @throws IOException when they are none, or more
   public static Der parse(byte[] bytes) throws IOException {
     List<Der> values = split(bytes);
-    if (values.size() != 1) {
-      throw new IOException("malformed DER");
-    }
+    require(values.size() == 1);
     return values.get(0);
   }
 
@@ -103,45 +107,87 @@ public record Der(int tag, byte[] content) {
   }
 
   /// One of [#parts].
-  ///
-  /// @throws IOException if there are too few
   public Der part(int index) throws IOException {
     List<Der> parts = parts();
-    if (index >= parts.size()) {
-      throw new IOException("malformed DER");
-    }
+    require(index < parts.size());
     return parts.get(index);
+  }
+
+  /// This value, which must have that tag.
+  Der tagged(int expected) throws IOException {
+    require(tag == expected);
+    return this;
   }
 
   /// The content as a signed integer.
   public BigInteger number() throws IOException {
-    if (content.length == 0) {
-      throw new IOException("malformed DER");
+    require(content.length > 0);
+    BigInteger number = new BigInteger(content);
+    require(content.length == number.bitLength() / Byte.SIZE + 1);
+    return number;
+  }
+
+  /// The content as a number from 0 to the largest `long`, cut to the largest `int`.
+  int count() throws IOException {
+    BigInteger number = number();
+    require(number.signum() >= 0 && number.bitLength() < Long.SIZE);
+    return (int) Math.min(number.longValue(), Integer.MAX_VALUE);
+  }
+
+  boolean truth() throws IOException {
+    require(tag == BOOLEAN && content.length == 1 && (content[0] == 0 || content[0] == -1));
+    return content[0] != 0;
+  }
+
+  /// The content of an object identifier whose numbers fit into an `int`.
+  ByteBuffer id() throws IOException {
+    long number = 0;
+    for (byte digit : content) {
+      number = number << 7 | digit & (LONG - 1);
+      require(number <= Integer.MAX_VALUE);
+      number = digit < 0 ? number : 0;
     }
-    return new BigInteger(content);
+    return longId();
+  }
+
+  /// The content of an object identifier with numbers of any size.
+  ByteBuffer longId() throws IOException {
+    require(tag == OID && content.length > 0 && content[content.length - 1] >= 0);
+    for (int i = 0; i < content.length; i++) {
+      require(content[i] != (byte) LONG || i > 0 && content[i - 1] < 0); // no leading zero
+    }
+    return ByteBuffer.wrap(content);
+  }
+
+  /// One character for each byte of the content.
+  String latin1() {
+    return new String(content, StandardCharsets.ISO_8859_1);
   }
 
   private static List<Der> split(byte[] bytes) throws IOException {
     List<Der> values = new ArrayList<>();
     int at = 0;
     while (at < bytes.length) {
-      int tag = bytes[at] & 0xff;
-      long length = at + 1 < bytes.length ? bytes[at + 1] & 0xff : Long.MAX_VALUE;
-      at += 2;
-      if (length >= LONG && length != Long.MAX_VALUE) {
+      int tag = bytes[at++] & 0xff;
+      require(at < bytes.length && (tag & LONG_TAG) != LONG_TAG);
+      long length = bytes[at++] & 0xff;
+      if (length >= LONG) {
         int more = (int) length - LONG;
-        if (more < 1 || more > 4 || more > bytes.length - at) {
-          throw new IOException("malformed DER");
-        }
+        require(more >= 1 && more <= 4 && more <= bytes.length - at && bytes[at] != 0);
         length = new BigInteger(1, bytes, at, more).longValue();
+        require(length >= LONG);
         at += more;
       }
-      if (length > bytes.length - at) {
-        throw new IOException("malformed DER");
-      }
+      require(length <= bytes.length - at);
       values.add(new Der(tag, Arrays.copyOfRange(bytes, at, at + (int) length)));
       at += (int) length;
     }
     return values;
+  }
+
+  private static void require(boolean holds) throws IOException {
+    if (!holds) {
+      throw new IOException("malformed DER");
+    }
   }
 }

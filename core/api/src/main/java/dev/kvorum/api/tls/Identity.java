@@ -6,7 +6,8 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.RSAKey;
+import java.security.interfaces.RSAPrivateCrtKey;
+import java.security.interfaces.RSAPublicKey;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +44,10 @@ public record Identity(List<X509Certificate> chain, PrivateKey key) {
   }
 
   private static boolean fit(PublicKey open, PrivateKey secret) throws IOException {
-    if (secret instanceof RSAKey one) {
-      return open instanceof RSAKey other && other.getModulus().equals(one.getModulus());
+    if (secret instanceof RSAPrivateCrtKey one) {
+      return open instanceof RSAPublicKey other
+          && other.getModulus().equals(one.getModulus())
+          && other.getPublicExponent().equals(one.getPublicExponent());
     }
     Der point = secret.getAlgorithm().equals("EC") ? pointIn(secret) : null;
     if (point != null) {

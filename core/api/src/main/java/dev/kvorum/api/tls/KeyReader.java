@@ -5,6 +5,8 @@ import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.interfaces.RSAKey;
+import java.security.interfaces.RSAPrivateCrtKey;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.HexFormat;
 import java.util.List;
@@ -63,7 +65,7 @@ public final class KeyReader {
             default -> key;
           };
       return keyOf(wrapped);
-    } catch (IOException | GeneralSecurityException | IndexOutOfBoundsException e) {
+    } catch (IOException | GeneralSecurityException e) {
       throw new IOException("tls: failed to parse private key: " + e.getMessage(), e);
     }
   }
@@ -85,8 +87,31 @@ public final class KeyReader {
   }
 
   private static PrivateKey keyOf(Der pkcs8) throws IOException, GeneralSecurityException {
-    String algorithm = nameOf(pkcs8.parts().get(1).parts().get(0));
-    return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8.encoded()));
+    String algorithm = nameOf(pkcs8.part(1).part(0));
+    PrivateKey key = KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8.encoded()));
+    if (key instanceof RSAKey && !(key instanceof RSAPrivateCrtKey numbers && isConsistent(numbers))) {
+      throw new IOException("the numbers of the RSA key do not fit each other");
+    }
+    return key;
+  }
+
+  /// The JDK checks only the size of the modulus. With other damage each handshake would fail, and might take minutes.
+  private static boolean isConsistent(RSAPrivateCrtKey key) {
+    BigInteger p = key.getPrimeP();
+    BigInteger q = key.getPrimeQ();
+    return p.multiply(q).equals(key.getModulus())
+        && key.getPrivateExponent().compareTo(key.getModulus()) < 0
+        && isInverse(key.getPrimeExponentP(), key.getPublicExponent(), p.subtract(BigInteger.ONE))
+        && isInverse(key.getPrimeExponentQ(), key.getPublicExponent(), q.subtract(BigInteger.ONE))
+        && isInverse(key.getCrtCoefficient(), q, p);
+  }
+
+  private static boolean isInverse(BigInteger inverse, BigInteger number, BigInteger modulus) {
+    return inverse.compareTo(modulus) < 0 && inverse.multiply(number).mod(modulus).equals(BigInteger.ONE);
+  }
+
+  static boolean isKnown(Der oid) {
+    return ALGORITHMS.containsKey(hex(oid));
   }
 
   public static String nameOf(Der oid) throws IOException {

@@ -7,8 +7,8 @@ import static dev.kvorum.api.tls.CertificateFields.URI;
 
 import dev.kvorum.api.net.Addresses;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -25,12 +25,17 @@ import org.jspecify.annotations.Nullable;
 record NameConstraints(List<Der> permitted, List<Der> excluded) {
   private static final int PERMITTED = 0xa0;
   private static final int EXCLUDED = 0xa1;
+  private static final String INVALID = "invalid NameConstraints extension";
 
   private static final Pattern URI_HOST =
       Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*://(?:[^/?#]*@)?([^/?#:@%\\[\\\\]+)(?::[0-9]*)?(?:[/?#].*)?");
 
   /// Without the quoted forms, which have more than one spelling.
-  private static final Pattern MAILBOX = Pattern.compile("[A-Za-z0-9!#$%&'*+/=?^_`{|}~.-]+@([^@]+)");
+  private static final Pattern MAILBOX =
+      Pattern.compile("(?!\\.|[^@]*\\.[.@])[A-Za-z0-9!#$%&'*+/=?^_`{|}~.-]+@([^@]+)");
+
+  /// The first 12 bytes of an IPv4 address that is written as an IPv6 address.
+  private static final String MAPPED = "\0".repeat(10) + "ÿÿ";
 
   /// @return null if the certificate has no constraints
   /// @throws IOException if the constraints are malformed
@@ -40,12 +45,13 @@ record NameConstraints(List<Der> permitted, List<Der> excluded) {
     }
     List<Der> permitted = new ArrayList<>();
     List<Der> excluded = new ArrayList<>();
+    int previous = PERMITTED - 1;
     for (Der subtrees : authority.entries(CertificateFields.NAME_CONSTRAINTS)) {
+      CertificateSyntax.require(subtrees.tag() > previous && subtrees.tag() <= EXCLUDED, INVALID);
+      previous = subtrees.tag();
       for (Der subtree : subtrees.parts()) {
-        Der base = subtree.part(0);
-        if (subtrees.tag() != PERMITTED && subtrees.tag() != EXCLUDED || !isWellFormed(base)) {
-          throw new IOException("invalid NameConstraints extension");
-        }
+        Der base = subtree.tagged(Der.SEQUENCE).part(0);
+        CertificateSyntax.require(isWellFormed(base), INVALID);
         (subtrees.tag() == PERMITTED ? permitted : excluded).add(base);
       }
     }
@@ -56,14 +62,27 @@ record NameConstraints(List<Der> permitted, List<Der> excluded) {
   }
 
   private static boolean isWellFormed(Der constraint) {
-    String text = text(constraint);
+    String text = constraint.latin1();
     if (constraint.tag() == IP) {
-      return text.length() == 8 || text.length() == 32;
+      int size = text.length() / 2;
+      return (text.length() == 8 || text.length() == 32) && isPrefix(new BigInteger(constraint.content(), size, size));
     }
     if (constraint.tag() == EMAIL && text.contains("@")) {
-      return MAILBOX.matcher(text).matches();
+      return domainOf(constraint) != null;
+    }
+    if (constraint.tag() == URI && Addresses.parse(text) != null) {
+      return false;
     }
     return !isKnown(constraint) || text.isEmpty() || isDomain(text.startsWith(".") ? text.substring(1) : text);
+  }
+
+  /// Whether all ones come before all zeros. As a signed number, such a mask is 0 or a negative power of two.
+  private static boolean isPrefix(BigInteger mask) {
+    return mask.signum() == 0 || mask.signum() < 0 && mask.negate().bitCount() == 1;
+  }
+
+  int size() {
+    return permitted.size() + excluded.size();
   }
 
   /// Whether Go reads this kind of name.
@@ -92,7 +111,8 @@ record NameConstraints(List<Der> permitted, List<Der> excluded) {
     }
     for (Der constraint : excluded) {
       if (constraint.tag() == name.tag() && matches(constraint, name, domain, true)) {
-        return describe(name) + " is excluded by constraint" + (name.tag() == IP ? "" : " " + quote(text(constraint)));
+        String quoted = name.tag() == IP ? "" : " " + quote(constraint.latin1());
+        return describe(name) + " is excluded by constraint" + quoted;
       }
     }
     return null;
@@ -100,7 +120,7 @@ record NameConstraints(List<Der> permitted, List<Der> excluded) {
 
   /// @return in lower case; null if the name has no valid domain
   private static @Nullable String domainOf(Der name) {
-    String domain = text(name);
+    String domain = name.latin1();
     if (name.tag() != DNS) {
       Matcher parts = (name.tag() == URI ? URI_HOST : MAILBOX).matcher(domain);
       if (!parts.matches() || name.tag() == URI && Addresses.parse(parts.group(1)) != null) {
@@ -118,13 +138,15 @@ record NameConstraints(List<Der> permitted, List<Der> excluded) {
 
   /// @param excludes a wildcard is excluded if any name that it stands for is excluded
   private static boolean matches(Der constraint, Der name, String domain, boolean excludes) {
-    if (name.tag() == IP) {
-      return contains(constraint.content(), name.content());
+    if (name.tag() == IP) { // in Go, a range of IPv6 does not permit a mapped IPv4 address
+      return contains(constraint.content(), name.content())
+          && (excludes || name.latin1().startsWith(MAPPED) == constraint.latin1().startsWith(MAPPED));
     }
-    String base = text(constraint).toLowerCase(Locale.ROOT);
+    String base = constraint.latin1().toLowerCase(Locale.ROOT);
     int at = base.indexOf('@');
     if (name.tag() == EMAIL && at >= 0) { // the local part is case-sensitive
-      return text(name).regionMatches(0, text(constraint), 0, at + 1) && domain.equals(base.substring(at + 1));
+      return name.latin1().regionMatches(0, constraint.latin1(), 0, at + 1)
+          && domain.equals(base.substring(at + 1));
     }
     if (excludes && domain.startsWith("*") && !parent(base).isEmpty() && parent(base).equals(parent(domain))) {
       return true;
@@ -148,17 +170,13 @@ record NameConstraints(List<Der> permitted, List<Der> excluded) {
   private static String describe(Der name) throws IOException {
     return switch (name.tag()) {
       case IP -> "IP address " + quote(InetAddress.getByAddress(name.content()).getHostAddress());
-      case DNS -> "DNS name " + quote(text(name));
-      case URI -> "URI " + quote(text(name));
-      default -> "email address " + quote(text(name));
+      case DNS -> "DNS name " + quote(name.latin1());
+      case URI -> "URI " + quote(name.latin1());
+      default -> "email address " + quote(name.latin1());
     };
   }
 
   private static String quote(String text) {
     return '"' + text + '"';
-  }
-
-  private static String text(Der name) {
-    return new String(name.content(), StandardCharsets.ISO_8859_1);
   }
 }

@@ -1,7 +1,6 @@
 package dev.kvorum.api.tls;
 
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
@@ -13,8 +12,8 @@ import java.util.Set;
 /// enough, as a set.
 final class Policies {
   private static final ByteBuffer ANY = CertificateFields.id("2.5.29.32.0");
-  private static final int REQUIRE_EXPLICIT_POLICY = 0x80;
-  private static final int INHIBIT_POLICY_MAPPING = 0x81;
+  static final int REQUIRE_EXPLICIT_POLICY = 0x80;
+  static final int INHIBIT_POLICY_MAPPING = 0x81;
 
   /// The policies that the next certificate may assert.
   private Set<ByteBuffer> expected = Set.of(ANY);
@@ -59,7 +58,7 @@ final class Policies {
     untilExplicit = Math.min(untilExplicit - step, limit(certificate, REQUIRE_EXPLICIT_POLICY));
     untilNoMapping = Math.min(untilNoMapping - step, limit(certificate, INHIBIT_POLICY_MAPPING));
     Der inhibitAny = certificate.value(CertificateFields.INHIBIT_ANY_POLICY);
-    untilNoAny = Math.min(untilNoAny - step, inhibitAny == null ? Integer.MAX_VALUE : count(inhibitAny));
+    untilNoAny = Math.min(untilNoAny - step, inhibitAny == null ? Integer.MAX_VALUE : inhibitAny.count());
     return true;
   }
 
@@ -84,14 +83,10 @@ final class Policies {
   private static int limit(CertificateFields certificate, int tag) throws IOException {
     for (Der constraint : certificate.entries(CertificateFields.POLICY_CONSTRAINTS)) {
       if (constraint.tag() == tag) {
-        return count(constraint);
+        return constraint.count();
       }
     }
     return Integer.MAX_VALUE;
-  }
-
-  private static int count(Der value) throws IOException {
-    return value.number().max(BigInteger.ZERO).min(BigInteger.valueOf(Integer.MAX_VALUE)).intValue();
   }
 
   private static ByteBuffer id(Der sequence, int index) throws IOException {

@@ -24,7 +24,8 @@ public record SubjectNames(List<String> addresses, List<String> hosts) {
     List<String> addresses = new ArrayList<>();
     List<String> hosts = new ArrayList<>();
     try {
-      for (Der name : CertificateFields.of(certificate).entries(CertificateFields.ALTERNATIVE_NAMES)) {
+      CertificateFields fields = CertificateFields.of(CertificateFields.encodingOf(certificate));
+      for (Der name : fields.entries(CertificateFields.ALTERNATIVE_NAMES)) {
         switch (name.tag()) {
           case CertificateFields.DNS -> hosts.add(new String(name.content(), StandardCharsets.US_ASCII));
           case CertificateFields.IP -> addresses.add(InetAddress.getByAddress(name.content()).getHostAddress());
@@ -43,21 +44,15 @@ public record SubjectNames(List<String> addresses, List<String> hosts) {
     try {
       for (Der set : Der.parse(certificate.getSubjectX500Principal().getEncoded()).parts()) {
         for (Der attribute : set.parts()) {
-          List<Der> pair = attribute.parts();
-          if (Arrays.equals(pair.get(0).content(), COMMON_NAME)) {
-            found = textOf(pair.get(pair.size() - 1));
+          if (Arrays.equals(attribute.part(0).content(), COMMON_NAME)) {
+            found = NameText.of(attribute.part(1));
           }
         }
       }
-    } catch (IOException e) {
-      return null; // which the JDK would not have parsed
+    } catch (IOException | IllegalStateException e) { // see ChainLink#of
+      return null; // verification refuses such a certificate
     }
     return found == null || found.isEmpty() ? null : found;
-  }
-
-  private static String textOf(Der value) {
-    return new String(
-        value.content(), value.tag() == Der.BMP_STRING ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8);
   }
 
   public boolean isEmpty() {

@@ -1,6 +1,7 @@
 package dev.kvorum.server.tls;
 
 import dev.kvorum.api.tls.Identity;
+import dev.kvorum.api.tls.RefusedCertificate;
 import dev.kvorum.api.tls.ShownIdentity;
 import dev.kvorum.api.tls.Verifier;
 import dev.kvorum.env.Linux;
@@ -82,14 +83,14 @@ final class BoringSsl {
 
   /// @param verifier null for a server that asks for no certificate
   @SuppressWarnings("deprecation") // there is no other way to the pointer
-  SslContext build(SslContextBuilder builder, @Nullable Identity shown, @Nullable Verifier verifier, boolean isServer)
+  SslContext build(SslContextBuilder builder, @Nullable Identity shown, @Nullable Verifier verifier)
       throws IOException {
     if (shown != null) {
       KeyManagerFactory keys = new KeyManagerFactoryWrapper(ShownIdentity.ofAnyType(shown));
       builder.keyManager(new OpenSslCachingX509KeyManagerFactory(keys)); // or each handshake would parse the key
     }
     // Without a trust manager, Netty would load the system's trust store.
-    builder.trustManager((verifier == null ? UNUSED : verifier).refusingWith(why -> withAlert(why, isServer)));
+    builder.trustManager((verifier == null ? UNUSED : verifier).refusingWith(BoringSsl::withAlert));
     OpenSslContext context = (OpenSslContext) builder.sslProvider(SslProvider.OPENSSL).build();
     if (setSignatures.call(context.sslCtxPointer(), SIGNATURES) != 1) {
       throw new IOException("tls: BoringSSL refuses the signature algorithms");
@@ -100,15 +101,13 @@ final class BoringSsl {
     return context;
   }
 
-  /// Chooses the alert as Go does, whose clients always say "bad certificate".
-  private static CertificateException withAlert(CertificateException why, boolean isServer) {
-    String text = String.valueOf(why.getMessage());
-    int result = X509_V_ERR_CERT_REJECTED;
-    if (isServer && text.contains("x509: certificate signed by unknown authority")) {
-      result = X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY;
-    } else if (isServer && text.contains("x509: certificate has expired")) {
-      result = X509_V_ERR_CERT_HAS_EXPIRED;
-    }
-    return new OpenSslCertificateException(text, why, result);
+  private static CertificateException withAlert(RefusedCertificate why) {
+    int result =
+        switch (why.reason()) {
+          case UNKNOWN_AUTHORITY -> X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY;
+          case EXPIRED -> X509_V_ERR_CERT_HAS_EXPIRED;
+          case OTHER -> X509_V_ERR_CERT_REJECTED;
+        };
+    return new OpenSslCertificateException(why.getMessage(), why, result);
   }
 }

@@ -10,6 +10,7 @@ import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /// The server's side of one TLS handshake. Netty's handler would let BoringSSL sign on the connection's loop, so this
 /// class drives the engine, and the handler gets it only when the handshake is complete. One thread at a time.
@@ -33,8 +34,12 @@ final class ServerHandshake {
 
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
+  /// The handshake whose engine runs on this thread. An engine calls its trust manager on the same thread.
+  private static final ThreadLocal<@Nullable ServerHandshake> ADVANCING = new ThreadLocal<>();
+
   private final SSLEngine engine;
   private HandshakeStatus status = HandshakeStatus.NEED_UNWRAP;
+  private boolean hasCheckedClient;
 
   ServerHandshake(SSLEngine engine) {
     this.engine = engine;
@@ -48,10 +53,24 @@ final class ServerHandshake {
     return status == HandshakeStatus.FINISHED || status == HandshakeStatus.NOT_HANDSHAKING;
   }
 
+  /// For the trust manager, when it has accepted a chain.
+  static void noteAcceptedChain() {
+    ServerHandshake current = ADVANCING.get();
+    if (current != null) {
+      current.hasCheckedClient = true;
+    }
+  }
+
+  /// False if the engine has resumed a session, or has asked for no certificate.
+  boolean hasCheckedClient() {
+    return hasCheckedClient;
+  }
+
   /// Goes on until the handshake is complete or needs more input. It leaves in `input` what it has not used.
   ///
   /// @param output gets the bytes for the client; after a failure, the alert
   void advance(ByteBuf input, ByteBuf output) throws IOException {
+    ADVANCING.set(this);
     try {
       boolean hasInput = true;
       while (hasInput && !isComplete()) {
@@ -64,6 +83,8 @@ final class ServerHandshake {
         // the engine only repeats the failure
       }
       throw failure;
+    } finally {
+      ADVANCING.remove();
     }
   }
 

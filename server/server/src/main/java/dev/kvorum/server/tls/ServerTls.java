@@ -16,7 +16,6 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /// The certificate that a port presents, and its requirements for clients.
@@ -45,12 +44,12 @@ final class ServerTls {
     return cache.get(Arrays.asList(shown, trusted, revoked), () -> make(shown, trusted, revoked));
   }
 
-  /// Checks the client of a complete handshake. An engine resumes a session without a check, although a certificate of
-  /// its chain may have expired since.
-  void checkClient(SSLSession session) throws IOException {
+  /// Checks the client of a complete handshake, unless the engine has done so. An engine resumes a session without a
+  /// check, although a certificate of its chain may have expired since.
+  void checkClient(ServerHandshake complete) throws IOException {
     Verifier current = verifier;
-    if (current != null) {
-      Certificate[] shown = session.getPeerCertificates();
+    if (current != null && !complete.hasCheckedClient()) {
+      Certificate[] shown = complete.engine().getSession().getPeerCertificates();
       try {
         current.checkClientTrusted(Arrays.copyOf(shown, shown.length, X509Certificate[].class), "");
       } catch (CertificateException refused) {
@@ -65,7 +64,12 @@ final class ServerTls {
       return contexts.forServer(shown, null, alpn());
     }
     Verifier.Rule rule = new LastAcceptedChain((chain, host) -> check(chain, trusted, revoked), InstantSource.system());
-    Verifier made = new Verifier(rule, trusted.certificates());
+    Verifier.Rule noted =
+        (chain, host) -> {
+          rule.check(chain, host);
+          ServerHandshake.noteAcceptedChain();
+        };
+    Verifier made = new Verifier(noted, trusted.certificates());
     verifier = made;
     return contexts.forServer(shown, made, alpn());
   }

@@ -47,17 +47,16 @@ final class TlsContexts {
             .applicationProtocolConfig(alpn)
             .option(OpenSslContextOption.USE_TASKS, false) // the whole handshake runs off the loop
             .clientAuth(verifier == null ? ClientAuth.NONE : ClientAuth.REQUIRE);
-    return build(builder, shown, verifier, true);
+    return build(builder, shown, verifier);
   }
 
   /// @param verifier also checks the host name
   SslContext forClient(@Nullable Identity shown, Verifier verifier) throws IOException {
     SslContextBuilder builder = SslContextBuilder.forClient().endpointIdentificationAlgorithm(null);
-    return build(shown == null ? builder : builder.keyManager(new ShownIdentity(shown)), shown, verifier, false);
+    return build(shown == null ? builder : builder.keyManager(new ShownIdentity(shown)), shown, verifier);
   }
 
-  private SslContext build(
-      SslContextBuilder builder, @Nullable Identity shown, @Nullable Verifier verifier, boolean isServer)
+  private SslContext build(SslContextBuilder builder, @Nullable Identity shown, @Nullable Verifier verifier)
       throws IOException {
     builder.protocols(protocols.versions()).ciphers(protocols.suites(), SupportedCipherSuiteFilter.INSTANCE);
     BoringSsl library;
@@ -66,7 +65,7 @@ final class TlsContexts {
     } catch (IOException announced) {
       return (verifier == null ? builder : builder.trustManager(verifier)).sslProvider(SslProvider.JDK).build();
     }
-    return library.build(builder, shown, verifier, isServer);
+    return library.build(builder, shown, verifier);
   }
 
   /// @throws IOException with the reason why the JDK's TLS must be used

@@ -52,7 +52,7 @@ final class TlsEntrance implements Entrance {
 
   /// See [ServerTls#checkClient].
   void checkClient(ServerHandshake complete) throws IOException {
-    tls.checkClient(complete.engine().getSession());
+    tls.checkClient(complete);
   }
 
   /// Logs a rejected connection with the reason.

@@ -94,12 +94,20 @@ class AdmissionTest {
   }
 
   private SSLSocket connect(Issued shown, Socket plain) throws Exception {
+    return connect(clientWith(shown), plain);
+  }
+
+  private SSLContext clientWith(Issued shown) throws Exception {
     Identity identity =
         Identity.of(
             Pem.encode(Pem.CERTIFICATE, shown.certificate()),
             Pem.encode("PRIVATE KEY", shown.keys().getPrivate().getEncoded()));
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(new KeyManager[] {new ShownIdentity(identity)}, authority.trustManagers(), null);
+    return context;
+  }
+
+  private static SSLSocket connect(SSLContext context, Socket plain) throws IOException {
     var socket = (SSLSocket) context.getSocketFactory().createSocket(plain, "127.0.0.1", plain.getPort(), true);
     socket.setSoTimeout(20_000);
     return socket;
@@ -117,6 +125,16 @@ class AdmissionTest {
   @Test
   void whoIsServedIsKnownByTheCommonNameThatHeHasProven() throws Exception {
     assertThat(visit(authority.issue("alice"))).isEqualTo("alice\n");
+  }
+
+  @Test
+  void aClientThatResumesItsSessionKeepsItsName() throws Exception {
+    SSLContext client = clientWith(authority.issue("alice"));
+    for (int i = 0; i < 2; i++) {
+      try (SSLSocket socket = connect(client, new Socket(ANY.getAddress(), listener.address().getPort()))) {
+        assertThat(socket.getInputStream().readNBytes(6)).asString(StandardCharsets.UTF_8).isEqualTo("alice\n");
+      }
+    }
   }
 
   /// With TLS 1.3, a client sends data before the server has checked its certificate.

@@ -9,6 +9,7 @@ import dev.kvorum.api.tls.Pem;
 import dev.kvorum.api.tls.PemFiles;
 import dev.kvorum.api.tls.SubjectNames;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -71,6 +72,15 @@ class TrustFilesTest {
   @Test
   void aDirectoryIsNamedAsOne() {
     assertThatIOException().isThrownBy(() -> PemFiles.read(directory)).withMessageEndingWith(": is a directory");
+  }
+
+  @Test
+  void aHugeFileIsNotRead() throws IOException {
+    Path file = directory.resolve("huge");
+    try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
+      sparse.setLength((64 << 20) + 1);
+    }
+    assertThatIOException().isThrownBy(() -> PemFiles.read(file)).withMessageEndingWith(": larger than 64 MiB");
   }
 
   @ParameterizedTest(name = "{0} covers {1}: {2}")
