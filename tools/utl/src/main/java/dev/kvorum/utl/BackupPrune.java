@@ -128,7 +128,7 @@ final class BackupPrune {
 
   private static boolean beganEmpty(Catalog catalog) throws IOException {
     return !catalog.log().isEmpty()
-        && catalog.history().readSegment(catalog.log().getLast()).header().getLineage().getBeganEmpty();
+        && catalog.history().readHeader(catalog.log().getLast()).getLineage().getBeganEmpty();
   }
 
   private boolean hasKeys(Catalog catalog, Path db) throws IOException {

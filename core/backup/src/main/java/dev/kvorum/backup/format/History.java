@@ -1,9 +1,9 @@
 package dev.kvorum.backup.format;
 
+import dev.kvorum.api.backuppb.SegmentHeader;
 import dev.kvorum.env.FailureReason;
 import dev.kvorum.env.store.ObjectStore;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -124,10 +124,16 @@ public record History(ObjectStore store, BackupKeys keys, long clusterId, int id
 
   /// What `content` has received is verified only when this method returns.
   public void read(ObjectName object, OutputStream content) throws IOException {
-    try (InputStream in = store.open(pathOf(object))) {
-      ObjectDecoder.decode(object, in, keys, content);
+    try {
+      decode(object, content);
     } catch (IOException e) {
       throw named(object, e);
+    }
+  }
+
+  private void decode(ObjectName object, OutputStream content) throws IOException {
+    try (InputStream in = store.open(pathOf(object))) {
+      ObjectDecoder.decode(object, in, keys, content);
     }
   }
 
@@ -150,7 +156,20 @@ public record History(ObjectStore store, BackupKeys keys, long clusterId, int id
   }
 
   public Segment readSegment(ObjectName object) throws IOException {
-    return decodeSegment(object, fetch(object));
+    try {
+      return Segment.decode(object, content -> decode(object, content));
+    } catch (IOException e) {
+      throw named(object, e);
+    }
+  }
+
+  /// Verifies the whole segment, but needs no memory for the entries of a large one.
+  public SegmentHeader readHeader(ObjectName segment) throws IOException {
+    try {
+      return Segment.decodeHeader(segment, content -> decode(segment, content));
+    } catch (IOException e) {
+      throw named(segment, e);
+    }
   }
 
   /// The stored bytes of a segment.
@@ -164,9 +183,8 @@ public record History(ObjectStore store, BackupKeys keys, long clusterId, int id
 
   public Segment decodeSegment(ObjectName object, byte[] stored) throws IOException {
     try {
-      ByteArrayOutputStream content = new ByteArrayOutputStream(stored.length);
-      ObjectDecoder.decode(object, new ByteArrayInputStream(stored), keys, content);
-      return Segment.decode(object, content.toByteArray());
+      return Segment.decode(
+          object, content -> ObjectDecoder.decode(object, new ByteArrayInputStream(stored), keys, content));
     } catch (IOException e) {
       throw named(object, e);
     }

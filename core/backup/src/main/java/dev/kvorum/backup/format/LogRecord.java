@@ -40,11 +40,12 @@ public record LogRecord(ByteBuffer bytes) {
 
   /// Takes the record at the position of `source`.
   ///
-  /// @throws IndexOutOfBoundsException if `source` ends before the record does
+  /// @throws IndexOutOfBoundsException if `source` ends before the record does, or the record's type is unknown
   public static LogRecord next(ByteBuffer source) {
     int start = source.position();
     int size = DATA + Objects.checkIndex(source.getInt(start), source.remaining());
     LogRecord record = new LogRecord(source.slice(start, size));
+    record.type();
     source.position(start + size);
     return record;
   }

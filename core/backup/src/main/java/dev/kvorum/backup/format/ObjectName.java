@@ -21,8 +21,8 @@ public record ObjectName(Kind kind, long sequence, long afterIndex, Position end
   private static final int SEGMENTS_PER_DIRECTORY = 1_000;
   private static final Pattern SYNTAX =
       Pattern.compile(
-          "(\\d{12})-r(\\d+)-t(-?\\d+)-i(\\d+)-(\\d+)-([0-9a-f]{16})-([0-9a-f]{8})-([0-9a-f]{8})"
-              + "\\.(log|gap|snapshot)");
+          "(\\d{12})-r(0|[1-9]\\d*)-t(0|-?[1-9]\\d*)-i(0|[1-9]\\d*)-(0|[1-9]\\d*)"
+              + "-([0-9a-f]{16})-([0-9a-f]{8})-([0-9a-f]{8})\\.(log|gap|snapshot)");
   private static final Comparator<ObjectName> LOG_ORDER =
       Comparator.comparingLong(ObjectName::index)
           .thenComparingLong(ObjectName::sequence)

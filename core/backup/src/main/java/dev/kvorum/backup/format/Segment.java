@@ -2,6 +2,7 @@ package dev.kvorum.backup.format;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kvorum.api.backuppb.SegmentHeader;
+import dev.kvorum.env.store.ObjectStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,17 +12,45 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param records encoded [LogRecord]s, one after another. Read a duplicate
 public record Segment(ObjectName name, SegmentHeader header, ByteBuffer records) {
-  /// @param content has passed its checksum
-  static Segment decode(ObjectName name, byte[] content) throws IOException {
+  /// What a segment may take in memory before its checksum is known. Only a huge entry makes a segment larger.
+  private static final int UNVERIFIED_BYTES_MAX = 8 << 20;
+
+  /// @param content fails at its end unless it has its checksum. That of a large segment is read twice
+  static Segment decode(ObjectName name, ObjectStore.Content content) throws IOException {
+    ContentStart read = new ContentStart(0, UNVERIFIED_BYTES_MAX).fill(content);
+    if (!read.isWhole()) {
+      takeHeader(name, read.bytes());
+      read = new ContentStart(read.size(), read.size()).fill(content);
+    }
+    return decode(name, read.bytes());
+  }
+
+  /// Takes little memory, however large the segment is.
+  static SegmentHeader decodeHeader(ObjectName name, ObjectStore.Content content) throws IOException {
+    ContentStart read = new ContentStart(0, UNVERIFIED_BYTES_MAX).fill(content);
+    return read.isWhole() ? decode(name, read.bytes()).header() : takeHeader(name, read.bytes());
+  }
+
+  private static Segment decode(ObjectName name, ByteBuffer content) throws IOException {
+    SegmentHeader header = takeHeader(name, content);
     try {
-      ByteArrayInputStream in = new ByteArrayInputStream(content);
+      requireEntries(name, content.slice());
+    } catch (IndexOutOfBoundsException e) {
+      throw new DamagedObjectException("is not a log segment");
+    }
+    return new Segment(name, header, content.slice());
+  }
+
+  /// Leaves `content` at the first record.
+  private static SegmentHeader takeHeader(ObjectName name, ByteBuffer content) throws IOException {
+    try {
+      ByteArrayInputStream in = new ByteArrayInputStream(content.array(), 0, content.limit());
       SegmentHeader header = SegmentHeader.parseDelimitedFrom(in);
       if (header == null || !header.getName().equals(name.toString())) {
         throw new DamagedObjectException("has the content of another object");
       }
-      ByteBuffer records = ByteBuffer.wrap(content, content.length - in.available(), in.available()).slice();
-      requireEntries(name, records.duplicate());
-      return new Segment(name, header, records);
+      content.position(content.limit() - in.available());
+      return header;
     } catch (InvalidProtocolBufferException | IndexOutOfBoundsException e) {
       throw new DamagedObjectException("is not a log segment");
     }

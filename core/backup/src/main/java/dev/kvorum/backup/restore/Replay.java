@@ -91,7 +91,7 @@ public final class Replay implements AutoCloseable {
   private static long leaseTtlMinSeconds(Chain chain, History history) throws IOException {
     ObjectName first = chain.segments().stream().filter(ObjectName::hasEntries).findFirst().orElse(null);
     try {
-      return first == null ? 0 : history.readSegment(first).header().getLeaseTtlMinSeconds();
+      return first == null ? 0 : history.readHeader(first).getLeaseTtlMinSeconds();
     } catch (DamagedObjectException | WrongKeyException e) {
       return 0; // the replay stops at this segment
     }
@@ -106,6 +106,10 @@ public final class Replay implements AutoCloseable {
               case Moment.AtRevision(long revision) -> machine().keys().currentRevision() >= revision;
               case Moment.AtTime(long millis) -> isAfter(record, millis);
             });
+    if (moment instanceof Moment.AtRevision(long revision) && machine().keys().currentRevision() != revision) {
+      ObjectName last = chain.segments().isEmpty() ? chain.snapshot() : chain.segments().getLast();
+      throw catalog.history().damaged(last, "does not lead to the revision that its name says");
+    }
   }
 
   private boolean isAfter(LogRecord record, long millis) throws IOException {

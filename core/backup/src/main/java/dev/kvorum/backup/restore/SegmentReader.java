@@ -38,18 +38,24 @@ final class SegmentReader {
     while (next + downloads.size() < names.size() && downloads.size() < AHEAD_MAX && aheadBytes < AHEAD_BYTES_MAX) {
       ObjectName ahead = names.get(next + downloads.size());
       aheadBytes += catalog.objects().getOrDefault(ahead, 0L);
-      downloads.add(CompletableFuture.supplyAsync(() -> fetch(ahead), threads));
+      downloads.add(CompletableFuture.supplyAsync(() -> isLarge(ahead) ? new byte[0] : fetch(ahead), threads));
     }
     ObjectName name = names.get(next++);
     aheadBytes -= catalog.objects().getOrDefault(name, 0L);
     try {
-      return catalog.history().decodeSegment(name, downloads.remove().join());
+      byte[] stored = downloads.remove().join();
+      return isLarge(name) ? catalog.history().readSegment(name) : catalog.history().decodeSegment(name, stored);
     } catch (CompletionException e) {
       if (e.getCause() instanceof IOException failure) {
         throw failure;
       }
       throw e;
     }
+  }
+
+  /// Such an object is not downloaded ahead. It may be a wrong file of any size.
+  private boolean isLarge(ObjectName name) {
+    return catalog.objects().getOrDefault(name, 0L) > AHEAD_BYTES_MAX;
   }
 
   private byte[] fetch(ObjectName name) {

@@ -140,7 +140,7 @@ public final class Verification {
     ObjectName tail = history.tail();
     if (tail != null && !problems.isEmpty() && !problems.containsKey(tail)) {
       try { // the retention may have deleted objects meanwhile
-        retainedFrom.add(history.readSegment(tail).header().getRetainedFrom());
+        retainedFrom.add(history.readHeader(tail).getRetainedFrom());
       } catch (DamagedObjectException | WrongKeyException e) {
         problems.put(tail, String.valueOf(e.getMessage()));
       }

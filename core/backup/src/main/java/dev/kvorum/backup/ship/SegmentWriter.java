@@ -67,7 +67,7 @@ final class SegmentWriter {
       return;
     }
     try {
-      SegmentHeader last = history.readSegment(stored).header();
+      SegmentHeader last = history.readHeader(stored);
       header.setSpanStartIndex(last.getSpanStartIndex()).setLineage(others.complete(last.getLineage()));
       retainFrom(ObjectName.parse(last.getRetainedFrom()));
     } catch (DamagedObjectException e) {

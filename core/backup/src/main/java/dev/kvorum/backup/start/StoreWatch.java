@@ -64,7 +64,7 @@ final class StoreWatch {
     }
     SegmentHeader header;
     try {
-      header = end.history().readSegment(end.tail()).header();
+      header = end.history().readHeader(end.tail());
     } catch (WrongKeyException | DamagedObjectException e) {
       return unknown(end, String.valueOf(e.getMessage()));
     }

@@ -1,5 +1,6 @@
 package dev.kvorum.server.config;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -34,6 +35,10 @@ final class YamlTree {
   /// Values that aliases may repeat in all.
   static final int REPEATED_MAX = 10_000;
 
+  /// A long text counts as one more value for so many characters.
+  private static final int CHARACTERS_PER_VALUE = 256;
+
+  private static final String INVALID_ESCAPE = "found invalid Unicode character escape code";
   private static final String MERGE = "<<";
   private static final String TAGS = "tag:yaml.org,2002:";
   private static final List<String> RESOLVED_TAGS =
@@ -71,6 +76,8 @@ final class YamlTree {
           ConfigText.lineAt(text, index), "the character U+%04X cannot stand in a text".formatted(e.getCodePoint()));
     } catch (YamlEngineException e) {
       throw refusal(0, String.valueOf(e.getMessage()));
+    } catch (NumberFormatException e) { // the library lets it pass
+      throw refusal(0, INVALID_ESCAPE);
     }
   }
 
@@ -105,7 +112,7 @@ final class YamlTree {
   private boolean isEmptyDocument() {
     try {
       return events.next() instanceof ScalarEvent scalar && scalar.getValue().isEmpty();
-    } catch (YamlEngineException notYaml) {
+    } catch (YamlEngineException | NumberFormatException notYaml) {
       return false;
     }
   }
@@ -121,7 +128,7 @@ final class YamlTree {
     int before = values++;
     YamlNode node =
         switch (event) {
-          case ScalarEvent scalar -> new YamlNode.Scalar(scalar.getValue(), isPlain(scalar, line), line);
+          case ScalarEvent scalar -> scalar(scalar, line);
           case SequenceStartEvent ignored -> sequence(line, depth);
           case MappingStartEvent ignored -> mapping(line, depth);
           default -> throw refusal(line, "unexpected " + event.getEventId());
@@ -143,6 +150,15 @@ final class YamlTree {
       throw refusal(line, "document contains excessive aliasing: more than " + REPEATED_MAX + " values");
     }
     return target.node;
+  }
+
+  private YamlNode.Scalar scalar(ScalarEvent event, int line) throws ValueException {
+    String text = event.getValue();
+    if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) { // half of a surrogate pair
+      throw refusal(line, INVALID_ESCAPE);
+    }
+    values += text.length() / CHARACTERS_PER_VALUE;
+    return new YamlNode.Scalar(text, isPlain(event, line), line);
   }
 
   private static boolean isPlain(ScalarEvent scalar, int line) throws ValueException {

@@ -114,6 +114,12 @@ class ConfigFileTest {
   }
 
   @Test
+  void refusesAliasesThatRepeatALongText() throws IOException {
+    String text = "name: &a " + "a".repeat(100_000) + "\ncipher-suites: [" + "*a, ".repeat(100) + "]";
+    assertThat(error(write(text))).contains("document contains excessive aliasing");
+  }
+
+  @Test
   void refusesDepthThatNoConfigurationHas() throws IOException {
     assertThat(error(write("a: " + "[".repeat(10_000) + "]".repeat(10_000)))).endsWith("nested deeper than 64 levels");
   }
