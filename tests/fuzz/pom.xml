@@ -50,6 +50,17 @@
       <artifactId>server</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>ctl</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- a second reader of JSON -->
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The driver only: its JUnit integration is built for JUnit 5. -->
     <dependency>
       <groupId>com.code-intelligence</groupId>

@@ -89,7 +89,7 @@ class TidyTest {
           Map.entry("jar-tests", Set.of("junit", "grpc-resolver", "spring-cloud-discovery")),
           Map.entry("ctl", Set.of("embed")),
           Map.entry("proxy", Set.of("embed")),
-          Map.entry("fuzz", Set.of("member", "node", "server")));
+          Map.entry("fuzz", Set.of("member", "node", "server", "ctl")));
 
   /// Modules that reach the world through `env` alone.
   private static final List<String> PURE =

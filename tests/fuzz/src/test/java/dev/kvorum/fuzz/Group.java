@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /// Several targets as one, for short campaigns: they share the start of a JVM. The first byte picks.
-record Group(List<Target> targets) implements Target {
+public record Group(List<Target> targets) implements Target {
   @Override
   public int inputBytesMax() {
     return 1 + targets.stream().mapToInt(Target::inputBytesMax).max().orElse(0);

@@ -31,7 +31,7 @@ class RegressionTest {
   /// Before anything is damaged, everything is well: otherwise a campaign would look at refusals only.
   @TestFactory
   Stream<DynamicTest> everySeedIsTaken() {
-    return Stream.of("bolt-file", "wal-records", "state-records", "state-file", "state-log", "front")
+    return Stream.of("bolt-file", "wal-records", "state-records", "state-file", "state-log", "front", "json", "files")
         .map(name -> dynamicTest(name, () -> {
           Target target = Targets.named(name);
           for (byte[] seed : target.seeds()) {

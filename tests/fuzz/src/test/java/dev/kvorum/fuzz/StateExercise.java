@@ -25,7 +25,7 @@ import java.util.List;
 
 /// All that a member does with its db: loading, reading, applying, compacting; and loading once more.
 final class StateExercise {
-  private static final StateOptions OPTIONS =
+  static final StateOptions OPTIONS =
       StateOptions.defaults().withBolt(BoltFiles.options(1024).withNoSync(true));
 
   private final Disk disk;

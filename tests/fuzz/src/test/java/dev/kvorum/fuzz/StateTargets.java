@@ -23,7 +23,7 @@ final class StateTargets {
 
   private StateTargets() {}
 
-  private static List<Proposal> proposals() throws IOException {
+  static List<Proposal> proposals() throws IOException {
     List<Proposal> proposals = new ArrayList<>();
     for (Request request : Requests.all()) {
       proposals.add(new Proposal(RequestHeader.of(proposals.size() + 1), request));
@@ -32,7 +32,7 @@ final class StateTargets {
   }
 
   /// A db that the requests have been applied to, cut behind its last page.
-  private static byte[] db(int applied) throws IOException {
+  static byte[] db(int applied) throws IOException {
     MemoryDisk disk = FuzzDisk.create();
     StateExercise.of(disk, proposals().subList(0, applied));
     long bytes;

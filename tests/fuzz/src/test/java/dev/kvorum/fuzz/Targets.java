@@ -1,5 +1,8 @@
 package dev.kvorum.fuzz;
 
+import dev.kvorum.ctl.ImportTarget;
+import dev.kvorum.server.config.QuotaFileTarget;
+import dev.kvorum.server.tls.CertificateTarget;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +24,11 @@ final class Targets {
     ALL.put("state-file", StateTargets::file);
     ALL.put("state-log", StateTargets.Log::new);
     ALL.put("front", FrontTarget::new);
+    ALL.put("json", JsonTarget::create);
+    ALL.put("certificates", CertificateTarget::create);
+    ALL.put("import", ImportTarget::new);
+    ALL.put("quota-file", QuotaFileTarget::new);
+    ALL.put("backup", BackupTargets::create);
   }
 
   private static final Map<String, List<String>> GROUPS = new LinkedHashMap<>();
@@ -29,7 +37,8 @@ final class Targets {
     GROUPS.put("state", List.of("state-records", "state-pages", "state-file", "state-log"));
     GROUPS.put("bolt", List.of("bolt-edits", "bolt-file", "bolt-mend"));
     GROUPS.put("wal", List.of("wal-damage", "wal-records"));
-    GROUPS.put("wire", List.of("codecs", "front"));
+    GROUPS.put("wire", List.of("codecs", "front", "json"));
+    GROUPS.put("files", List.of("certificates", "import", "quota-file", "backup"));
   }
 
   private Targets() {}
