@@ -180,7 +180,7 @@ func (r *chains) mixed() chain {
 		above = above[1:]
 	}
 	above = above[:min(len(above), 7)] // the limit of the JDK's TLS
-	if r.oneIn(20) { // a CA as the client
+	if r.oneIn(20) {                   // a CA as the client
 		return append(chain{{authority: one(r, path...)}}, above...)
 	}
 	issuer := path[len(path)-1]
