@@ -6,7 +6,11 @@ import org.jspecify.annotations.Nullable;
 /// A file's bytes in chunks; copies share chunks until one of them writes. A chunk that is null holds zeros, so holes
 /// and reserved space cost nothing.
 final class Content {
-  static final int CHUNK_BYTES = 4096;
+  private static final int CHUNK_BITS = 12;
+  static final int CHUNK_BYTES = 1 << CHUNK_BITS;
+
+  /// Never written to.
+  static final byte[] ZEROS = new byte[CHUNK_BYTES];
 
   private @Nullable byte[][] chunks = new byte[0][];
 
@@ -46,20 +50,23 @@ final class Content {
       int at = (int) (position % CHUNK_BYTES);
       int n = Math.min(length, CHUNK_BYTES - at);
       byte @Nullable [] chunk = chunk(position);
-      if (chunk == null) {
-        Arrays.fill(to, offset, offset + n, (byte) 0);
-      } else {
-        System.arraycopy(chunk, at, to, offset, n);
-      }
+      System.arraycopy(chunk == null ? ZEROS : chunk, at, to, offset, n);
       position += n;
       offset += n;
       length -= n;
     }
   }
 
+  /// The first `length` bytes.
+  byte[] head(long length) {
+    byte[] bytes = new byte[Math.toIntExact(length)];
+    read(0, bytes, 0, bytes.length);
+    return bytes;
+  }
+
   /// The chunk at `position`, null when zeros.
   byte @Nullable [] chunk(long position) {
-    long i = position / CHUNK_BYTES;
+    long i = position >> CHUNK_BITS;
     return i < chunks.length ? chunks[(int) i] : null;
   }
 

@@ -214,17 +214,20 @@ public final class SimDisk implements Disk {
   /// The whole file, as a reader sees it now.
   public byte[] contents(Path path) throws IOException {
     Content content = file(path).live;
-    byte[] bytes = new byte[Math.toIntExact(content.size)];
-    content.read(0, bytes, 0, bytes.length);
-    return bytes;
+    return content.head(content.size);
+  }
+
+  /// As [#contents], without most of the reserved space at the end. One zero of that space is included.
+  public byte[] contentsUpToLastWrite(Path path) throws IOException {
+    Content content = file(path).live;
+    return content.head(Math.min(content.size, content.storedEnd() + 1));
   }
 
   /// From the file's bytes, because this disk has no clock.
   @Override
   public long changeStamp(Path path) throws IOException {
     Content content = file(path).live;
-    byte[] bytes = new byte[Math.toIntExact(Math.min(content.size, content.storedEnd()))];
-    content.read(0, bytes, 0, bytes.length);
+    byte[] bytes = content.head(content.storedEnd());
     CRC32C checksum = new CRC32C();
     checksum.update(bytes);
     return (bytes.length + 1L) << Integer.SIZE | checksum.getValue();

@@ -13,7 +13,6 @@ final class SimMapping implements DiskFile.Mapping {
   static final byte POISON = (byte) 0xDB;
 
   private static final int PAGE_BYTES = Content.CHUNK_BYTES;
-  private static final byte[] ZERO_PAGE = new byte[PAGE_BYTES];
   private static final byte[] POISON_PAGE = new byte[PAGE_BYTES];
   private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
   private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -85,7 +84,7 @@ final class SimMapping implements DiskFile.Mapping {
       throw new IllegalStateException("the map is closed");
     }
     Objects.checkFromIndexSize(at, length, size);
-    return at - offset(at) >= content.size ? POISON_PAGE : Objects.requireNonNullElse(content.chunk(at), ZERO_PAGE);
+    return at - offset(at) >= content.size ? POISON_PAGE : Objects.requireNonNullElse(content.chunk(at), Content.ZEROS);
   }
 
   @Override

@@ -26,10 +26,12 @@ public enum Excuse {
   /// The backup of a member with damaged files or a failing disk reports a failure.
   BACKUP_FAILURE("backup failure on a damaged member"),
 
-  /// The backup has recorded a gap. No judge knows whether the gap was necessary.
+  /// The backup has recorded a gap, because its writer has started or has installed a snapshot after the missing
+  /// entries, or because these may have overflowed its buffer.
   BACKUP_GAP("gap in the backup"),
 
-  /// The store has more than one history. Only the last leader's history is restored.
+  /// A member has begun another history, because it ran on copied files, or knew of no history and could recognize
+  /// none. Only the last leader's history is restored.
   SECOND_HISTORY("second backup history");
 
   private final String label;

@@ -1,7 +1,6 @@
 package dev.kvorum.sim.backup;
 
 import dev.kvorum.raft.ConfState;
-import dev.kvorum.sim.Excuse;
 import dev.kvorum.sim.client.Memory;
 import dev.kvorum.sim.cluster.Clone;
 import dev.kvorum.sim.cluster.Cluster;
@@ -64,9 +63,6 @@ public final class BackupRun {
     List<String> problems = backup.examine(memory).problems();
     if (!problems.isEmpty()) {
       cluster.found(RestoreJudge.NAME, String.join("\n    ", problems));
-    }
-    if (backup.store().list("").size() > 1) {
-      cluster.excuse(Excuse.SECOND_HISTORY);
     }
     if (cluster.finding() == null && cluster.leader() != null && random.nextBoolean()) {
       ConfState members = cluster.configurations().newest();

@@ -31,14 +31,16 @@ final class PrefixJudge {
   private final Cluster cluster;
   private final MemoryStore store;
   private final BackupKeys keys;
+  private final ContinuityJudge continuity;
   private final Set<String> usedNames = new HashSet<>();
   private final Set<ObjectName> changed = new HashSet<>();
   private final Set<Memory.KeyHash> hashes = new LinkedHashSet<>();
 
-  PrefixJudge(Cluster cluster, MemoryStore store, BackupKeys keys) {
+  PrefixJudge(Cluster cluster, MemoryStore store, BackupKeys keys, ContinuityJudge continuity) {
     this.cluster = cluster;
     this.store = store;
     this.keys = keys;
+    this.continuity = continuity;
   }
 
   /// Of each state that was checked.
@@ -51,7 +53,7 @@ final class PrefixJudge {
     return changed.contains(object);
   }
 
-  void put(String path, byte[] bytes, long writerId) {
+  void put(String path, byte[] bytes, ContinuityJudge.Writer writer) {
     if (store.objects().put(path, bytes) != null || !usedNames.add(path)) {
       cluster.found("no object is overwritten", path);
     }
@@ -65,9 +67,11 @@ final class PrefixJudge {
       cluster.count("backup: stored " + name.kind());
       require(name.end().revision() == cluster.logs().revisionAt(name.index()), "the name has a wrong revision");
       if (name.kind() == ObjectName.Kind.SNAPSHOT) {
-        checkSnapshot(history, name, writerId);
+        checkSnapshot(history, name, writer.id());
       } else {
-        checkSegment(history.readSegment(name));
+        Segment segment = history.readSegment(name);
+        checkSegment(segment);
+        continuity.stored(history, segment, writer);
       }
     } catch (IOException | RuntimeException e) {
       cluster.found(NAME, path + ": " + Finding.stackOf(e));
@@ -78,9 +82,6 @@ final class PrefixJudge {
     ObjectName previous = segment.previous();
     boolean isLinked = previous != null && previous.index() == segment.name().afterIndex();
     require(isLinked || segment.name().kind() == ObjectName.Kind.GAP, "a gap is not recorded");
-    if (previous != null && segment.name().kind() == ObjectName.Kind.GAP) {
-      cluster.excuse(Excuse.BACKUP_GAP);
-    }
     for (ByteBuffer records = segment.records().duplicate(); records.hasRemaining(); ) {
       LogRecord record = LogRecord.next(records);
       require(cluster.logs().isCommitted(record.entry()), "entry " + record.index() + " is not the committed one");

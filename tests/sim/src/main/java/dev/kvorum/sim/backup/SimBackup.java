@@ -33,6 +33,7 @@ public final class SimBackup {
   private final SplittableRandom random;
   private final BackupPlan plan;
   private final MemoryStore store;
+  private final ContinuityJudge continuity;
   private final PrefixJudge judge;
   private final RetentionJudge retention;
   private final Set<String> uploads = new TreeSet<>();
@@ -44,15 +45,18 @@ public final class SimBackup {
     this.random = random;
     this.plan = plan;
     this.store = store;
-    this.judge = new PrefixJudge(cluster, store, plan.keys());
+    this.continuity = new ContinuityJudge(cluster, plan);
+    this.judge = new PrefixJudge(cluster, store, plan.keys(), continuity);
     this.retention = new RetentionJudge(cluster, store, plan, new TreeSet<>());
     cluster.backUpTo(node -> connect(node, plan.keys()));
   }
 
   public BackupTarget connect(Node node, BackupKeys keys) {
-    StoreConnection connection = new StoreConnection(this, node, cluster.scheduler(), random.split());
+    SplittableRandom delays = random.split();
+    ContinuityJudge.Observer observer = continuity.new Observer(node, random.split());
+    StoreConnection connection = new StoreConnection(this, node, observer, cluster.scheduler(), delays);
     connections.put(node, connection);
-    return new BackupTarget("simulated", connection, keys, plan.options(), random.split());
+    return new BackupTarget("simulated", connection, keys, plan.options(), observer);
   }
 
   BackupPlan plan() {

@@ -20,14 +20,17 @@ final class StoreConnection implements ObjectStore {
 
   private final SimBackup backup;
   private final Node node;
+  private final ContinuityJudge.Observer observer;
   private final Scheduler scheduler;
   private final SplittableRandom random;
   private long failures;
   private boolean isClosed;
 
-  StoreConnection(SimBackup backup, Node node, Scheduler scheduler, SplittableRandom random) {
+  StoreConnection(
+      SimBackup backup, Node node, ContinuityJudge.Observer observer, Scheduler scheduler, SplittableRandom random) {
     this.backup = backup;
     this.node = node;
+    this.observer = observer;
     this.scheduler = scheduler;
     this.random = random;
   }
@@ -39,6 +42,9 @@ final class StoreConnection implements ObjectStore {
 
   @Override
   public List<Item> list(String directory) throws IOException {
+    if (directory.isEmpty()) {
+      observer.listing();
+    }
     transmit("list " + directory);
     List<Item> items = backup.store().list(directory);
     transmit("listed");
@@ -60,6 +66,7 @@ final class StoreConnection implements ObjectStore {
   @Override
   public void put(String name, long sizeHintBytes, Content content) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    ContinuityJudge.Writer writer = observer.uploading();
     backup.uploads().add(name);
     content.writeTo(bytes);
     transmit("put " + name);
@@ -69,8 +76,7 @@ final class StoreConnection implements ObjectStore {
     if (fault == StoreFault.DAMAGE && name.endsWith(".snapshot")) {
       backup.retention().damaged().add(name);
     }
-    long writerId = node.id();
-    Runnable store = () -> backup.judge().put(name, bytes.toByteArray(), writerId);
+    Runnable store = () -> backup.judge().put(name, bytes.toByteArray(), writer);
     if (fault == StoreFault.LATE_PUT) {
       scheduler.after(random.nextLong(LATE_NANOS_MAX), store);
     } else {

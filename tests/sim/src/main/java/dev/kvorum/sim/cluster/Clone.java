@@ -35,6 +35,7 @@ public final class Clone {
     }
     SimClock clock = new SimClock(original.scheduler(), 0, 1);
     node = new Node(cluster, random.split(), "clone", clock, source.address(), config, null);
+    cluster.ledger().copied(source.id());
     SimDisk image = source.disk().copy();
     node.disk().become(image.copy());
     node.powerBack(Survival.EVERYTHING);

@@ -7,6 +7,7 @@ import java.util.Set;
 public final class FaultLedger {
   private final Set<Long> lost = new HashSet<>();
   private final Set<Long> damaged = new HashSet<>();
+  private final Set<Long> copied = new HashSet<>();
   private final Set<Long> changedCanary = new HashSet<>();
   private final Set<Long> differing = new HashSet<>();
   private final Set<Long> slowed = new HashSet<>();
@@ -19,6 +20,10 @@ public final class FaultLedger {
 
   public void damaged(long id) {
     damaged.add(id);
+  }
+
+  void copied(long id) {
+    copied.add(id);
   }
 
   void changedCanary(long id, boolean hasValidChecksums) {
@@ -63,6 +68,11 @@ public final class FaultLedger {
   /// Whether a file was changed, or replaced by an old copy. The change may be harmless.
   public boolean isDamaged(long id) {
     return damaged.contains(id);
+  }
+
+  /// Whether the files were replaced by copies that a member can tell from its own.
+  public boolean isCopied(long id) {
+    return copied.contains(id);
   }
 
   public boolean isIntact(long id) {

@@ -30,6 +30,7 @@ record Volume(Cluster cluster, Node node) {
   void restoreFiles(SimDisk backup) {
     stopMachine();
     cluster.rollingBack(node, termOf(backup));
+    cluster.ledger().copied(node.id());
     try {
       node.disk().deleteTree(node.config().memberDir());
       node.powerBack(Survival.EVERYTHING);
@@ -108,7 +109,7 @@ record Volume(Cluster cluster, Node node) {
               .filter(file -> file.toString().endsWith(suffix))
               .toList();
       Path file = files.get(random.nextInt(files.size()));
-      byte[] bytes = node.disk().contents(file);
+      byte[] bytes = node.disk().contentsUpToLastWrite(file);
       int[] used = IntStream.range(1, bytes.length).filter(at -> bytes[at] != 0 || bytes[at - 1] != 0).toArray();
       if (used.length == 0) {
         return false;

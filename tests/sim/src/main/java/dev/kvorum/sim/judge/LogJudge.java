@@ -147,7 +147,7 @@ public final class LogJudge {
   /// The first change of the configuration up to `committed` that `member` has never applied; null when there is none.
   @Nullable Long changeToApply(String member, long committed) {
     Log log = logs.get(member);
-    Long next = log == null ? null : log.confChanges.higher(appliedBy.getOrDefault(member, 0L));
+    Long next = log == null ? null : log.confChanges.higher(appliedIndex(member));
     return next != null && next <= committed ? next : null;
   }
 
@@ -187,7 +187,7 @@ public final class LogJudge {
   /// A leader takes a change of the configuration once it has applied the one before (thesis §4.1, as etcd has it).
   private void judgeConfChange(String member, Log log, Entry entry) {
     Long before = log.confChanges.lower(entry.index());
-    if (entry.term() == log.leadsInTerm && before != null && before > appliedBy.getOrDefault(member, 0L)) {
+    if (entry.term() == log.leadsInTerm && before != null && before > appliedIndex(member)) {
       found.accept(
           "one configuration change at a time",
           "%s, leader of term %d, takes entry %d while it has not applied entry %d"
@@ -309,9 +309,24 @@ public final class LogJudge {
     return leases;
   }
 
+  /// Without the empty entries.
+  public Stream<Entry> appliedBetween(long afterIndex, long lastIndex) {
+    return applied.subMap(afterIndex, false, Math.max(afterIndex, lastIndex), true).values().stream().map(Applied::entry);
+  }
+
   public boolean hasRequestBetween(long afterIndex, long lastIndex) {
-    return applied.subMap(afterIndex, false, lastIndex, true).values().stream()
-        .anyMatch(each -> each.entry.type() == EntryType.NORMAL);
+    return appliedBetween(afterIndex, lastIndex).anyMatch(entry -> entry.type() == EntryType.NORMAL);
+  }
+
+  /// The entry after which the log of `member` began, at its last start or with the last snapshot from a leader.
+  public long beginIndex(String member) {
+    Log log = logs.get(member);
+    return log == null ? 0 : log.beginIndex;
+  }
+
+  /// The last entry that `member` has ever applied.
+  public long appliedIndex(String member) {
+    return appliedBy.getOrDefault(member, 0L);
   }
 
   /// The newest that anybody has come to: whoever asks from now on must see it.

@@ -158,6 +158,7 @@ class BackupHistoryTest {
     assertThat(original.objects()).containsAll(old.objects());
     old.store.objects().putAll(original.store.objects());
     old.cluster.nodes().forEach(Node::kill);
+    old.cluster.nodes().forEach(node -> old.cluster.ledger().copied(node.id()));
     old.inject(StoreFault.OUTAGE);
     return old;
   }
