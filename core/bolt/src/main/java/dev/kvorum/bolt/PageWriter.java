@@ -12,10 +12,15 @@ final class PageWriter {
   /// Direct memory is scarce. Only a page that is not a leaf can need a longer buffer, which is not kept.
   private static final int BUFFER_BYTES = 1 << 20;
 
+  /// The size of the buffer until a commit needs more. Many databases never do.
+  private static final int FIRST_BUFFER_BYTES = 64 << 10;
+
   /// A write goes on to at most about so many. Linux caches what one call writes in blocks as large as it can, and
   /// then walks all of a block for each page of it written later: after writes of 1 MiB, commits of scattered pages
   /// took twice the processor time. Writes of one page each cost more in calls than they save.
   private static final int WRITE_BYTES = 32 << 10;
+
+  private static final byte[] ZEROS = new byte[4096];
 
   private final Bolt bolt;
   private final int pageSize;
@@ -123,6 +128,10 @@ final class PageWriter {
   /// Room for a page, to be filled at once, zeros included. @return its index in [#buffer]
   int room(long id, int span) throws IOException {
     long bytes = (long) span * pageSize;
+    if (used + bytes > buffer.capacity() && buffer.capacity() < BUFFER_BYTES) {
+      int capacity = used + bytes <= FIRST_BUFFER_BYTES ? FIRST_BUFFER_BYTES : BUFFER_BYTES;
+      buffer = ByteBuffer.allocateDirect(capacity).order(ByteOrder.LITTLE_ENDIAN).put(0, buffer, 0, used);
+    }
     if (used + bytes > buffer.capacity() || count == ids.length) {
       flush();
       fitBuffer(bytes);
@@ -204,12 +213,8 @@ final class PageWriter {
   }
 
   void zero(int from, int to) {
-    int at = from;
-    for (; at + 8 <= to; at += 8) {
-      buffer.putLong(at, 0);
-    }
-    for (; at < to; at++) {
-      buffer.put(at, (byte) 0);
+    for (int at = from; at < to; at += ZEROS.length) {
+      buffer.put(at, ZEROS, 0, Math.min(ZEROS.length, to - at));
     }
   }
 

@@ -67,8 +67,8 @@ public final class AdmissionJudge {
       return;
     }
     lifetime.release();
-    List<WaitQueue<?>> queues =
-        member.fairness().queues().stream().filter(queue -> !waitsOf(queue, lifetime).isEmpty()).toList();
+    List<WaitQueue<?>> queues = new ArrayList<>(member.fairness().queues());
+    queues.removeIf(queue -> queue.waiting().isEmpty() || waitsOf(queue, lifetime).isEmpty());
     if (!queues.isEmpty() && lifetime.chargedBytes() == 0 && !member.isStopping()) {
       cluster.found("what waits is charged", node.name() + " has a waiting request without a charge");
     }

@@ -2,7 +2,7 @@ package dev.kvorum.sim.world;
 
 import dev.kvorum.env.Cancellable;
 import dev.kvorum.env.Invariant;
-import java.util.PriorityQueue;
+import dev.kvorum.sim.world.EventQueue.Event;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,12 @@ import org.jspecify.annotations.Nullable;
 /// delay drawn from the seed. Code runs as [Strand]s, which use time ([#spend]) and yield to others ([#sleep]). It runs
 /// on one thread and must not read another clock.
 public final class Scheduler {
-  private final PriorityQueue<Event> queue = new PriorityQueue<>();
+  private static final long SOON_NANOS = 5_000_000;
+
+  /// Most events are due soon. They have a short queue of their own, apart from the many timeouts.
+  private final EventQueue soon = new EventQueue();
+  private final EventQueue later = new EventQueue();
+
   private final SplittableRandom random;
   private final Trace trace;
   private @Nullable Strand current;
@@ -25,29 +30,6 @@ public final class Scheduler {
   private BooleanSupplier goal = () -> true;
 
   private long limitNanos;
-
-  private static final class Event implements Comparable<Event>, Cancellable {
-    final long atNanos;
-    final long order;
-    @Nullable Runnable action;
-
-    Event(long atNanos, long order, Runnable action) {
-      this.atNanos = atNanos;
-      this.order = order;
-      this.action = action;
-    }
-
-    @Override
-    public void cancel() {
-      action = null;
-    }
-
-    @Override
-    public int compareTo(Event other) {
-      int byTime = Long.compare(atNanos, other.atNanos);
-      return byTime != 0 ? byTime : Long.compare(order, other.order);
-    }
-  }
 
   public Scheduler(SplittableRandom random, Trace trace) {
     this.random = random;
@@ -66,15 +48,23 @@ public final class Scheduler {
   /// Runs `action` after `delayNanos`.
   public Cancellable after(long delayNanos, Runnable action) {
     Event event = new Event(now() + Math.max(0, delayNanos), made++, action);
-    queue.add(event);
+    (delayNanos < SOON_NANOS ? soon : later).add(event);
     return event;
+  }
+
+  private int queued() {
+    return soon.size() + later.size();
+  }
+
+  private long nextNanos() {
+    return Math.min(soon.nextNanos(), later.nextNanos());
   }
 
   /// Starts a strand that runs `body`.
   ///
   /// @param host the process that it belongs to and dies with; null for none
   public Strand spawn(@Nullable SimHost host, String name, Runnable body) {
-    Strand strand = new Strand(host, name, body);
+    Strand strand = new Strand(this, host, name, body);
     resumeAfter(strand, jitter());
     return strand;
   }
@@ -86,10 +76,10 @@ public final class Scheduler {
   }
 
   Cancellable resumeAfter(Strand strand, long delayNanos) {
-    return after(delayNanos, () -> resume(strand));
+    return after(delayNanos, strand.resumption);
   }
 
-  private void resume(Strand strand) {
+  void resume(Strand strand) {
     SimHost host = strand.host;
     if (host != null) {
       if (!host.isAlive()) {
@@ -102,7 +92,7 @@ public final class Scheduler {
       }
     }
     Invariant.check(current == null, "a strand is resumed within another");
-    trace.event(nowNanos, strand.name, "runs", made, queue.size());
+    trace.event(nowNanos, strand.name, "runs", made, queued());
     current = strand;
     spentNanos = 0;
     try {
@@ -138,7 +128,7 @@ public final class Scheduler {
     spentNanos = 0;
     if (isNext(self, nowNanos + total)) {
       nowNanos += total;
-      trace.event(nowNanos, self.name, "runs", ++made, queue.size());
+      trace.event(nowNanos, self.name, "runs", ++made, queued());
     } else {
       resumeAfter(self, total);
       Coroutine.suspend();
@@ -148,11 +138,10 @@ public final class Scheduler {
   /// Whether `strand` would be resumed at `atNanos` before anything else happens. It then need not be suspended, which
   /// saves time and does not change the run.
   private boolean isNext(Strand strand, long atNanos) {
-    Event next = queue.peek();
     SimHost host = strand.host;
     return atNanos >= nowNanos
         && atNanos <= limitNanos
-        && (next == null || next.atNanos > atNanos)
+        && nextNanos() > atNanos
         && (host == null || (host.isAlive() && host.heldUntil(strand) <= atNanos))
         && !goal.getAsBoolean();
   }
@@ -177,20 +166,18 @@ public final class Scheduler {
     return java.util.Objects.requireNonNull(strand);
   }
 
-  /// The next thing happens. @return false when nothing is left to happen
-  private boolean step() {
+  /// Runs the next event that is not cancelled, if there is one.
+  private void step() {
     Invariant.check(current == null, "the world is stepped from within");
-    Event next = queue.poll();
-    while (next != null && next.action == null) {
-      next = queue.poll();
+    while (queued() > 0) {
+      Event next = (soon.isBefore(later) ? soon : later).remove();
+      if (next.action != null) {
+        Invariant.check(next.atNanos >= nowNanos, "time runs backwards");
+        nowNanos = next.atNanos;
+        next.action.run();
+        return;
+      }
     }
-    if (next == null) {
-      return false;
-    }
-    Invariant.check(next.atNanos >= nowNanos, "time runs backwards");
-    nowNanos = next.atNanos;
-    java.util.Objects.requireNonNull(next.action).run();
-    return true;
   }
 
   /// Steps until `condition` holds or the clock passes `untilNanos`. @return whether it holds
@@ -198,8 +185,7 @@ public final class Scheduler {
     goal = condition;
     limitNanos = untilNanos;
     while (!condition.getAsBoolean()) {
-      Event next = queue.peek();
-      if (next == null || next.atNanos > untilNanos) {
+      if (queued() == 0 || nextNanos() > untilNanos) {
         nowNanos = Math.max(nowNanos, untilNanos);
         return condition.getAsBoolean();
       }

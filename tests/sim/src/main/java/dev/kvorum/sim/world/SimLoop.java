@@ -4,8 +4,8 @@ import dev.kvorum.env.Cancellable;
 import dev.kvorum.env.Invariant;
 import dev.kvorum.env.Loop;
 import dev.kvorum.env.ShortTask;
+import dev.kvorum.sim.world.EventQueue.Event;
 import java.util.ArrayDeque;
-import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,8 @@ public final class SimLoop implements Loop {
   private final Runnable afterBatch;
   private final Consumer<Throwable> onFailure;
   private final ArrayDeque<Runnable> inbox = new ArrayDeque<>();
-  private final PriorityQueue<Timer> timers = new PriorityQueue<>();
+  private final EventQueue timers = new EventQueue();
+  private final Runnable awake = this::awake;
   /// The loops whose short tasks this loop's strand runs after its own turn.
   private final ArrayDeque<SimLoop> toBorrow = new ArrayDeque<>();
   private final Strand strand;
@@ -39,30 +40,6 @@ public final class SimLoop implements Loop {
   private boolean idle;
   private boolean stopping;
   private boolean ended;
-
-  private static final class Timer implements Comparable<Timer>, Cancellable {
-    final long dueNanos;
-    final long order;
-    final Runnable task;
-    boolean cancelled;
-
-    Timer(long dueNanos, long order, Runnable task) {
-      this.dueNanos = dueNanos;
-      this.order = order;
-      this.task = task;
-    }
-
-    @Override
-    public void cancel() {
-      cancelled = true;
-    }
-
-    @Override
-    public int compareTo(Timer other) {
-      int byTime = Long.compare(dueNanos, other.dueNanos);
-      return byTime != 0 ? byTime : Long.compare(order, other.order);
-    }
-  }
 
   SimLoop(SimHost host, String name, int inboxMax, Runnable afterBatch, Consumer<Throwable> onFailure) {
     this.host = host;
@@ -113,10 +90,10 @@ public final class SimLoop implements Loop {
     for (; left > 0; left--) {
       work(inbox.remove());
     }
-    for (Timer timer = timers.peek(); timer != null && timer.dueNanos <= scheduler.now(); timer = timers.peek()) {
-      timers.remove();
-      if (!timer.cancelled) {
-        work(timer.task);
+    while (timers.nextNanos() <= scheduler.now()) {
+      Runnable task = timers.remove().action;
+      if (task != null) {
+        work(task);
       }
     }
     afterBatch.run();
@@ -180,12 +157,11 @@ public final class SimLoop implements Loop {
   /// Until there is work.
   private void rest() {
     while (inbox.isEmpty() && toBorrow.isEmpty() && !stopping) {
-      Timer timer = timers.peek();
-      if (timer != null) {
-        if (timer.dueNanos <= scheduler.now()) {
+      if (timers.size() > 0) {
+        if (timers.nextNanos() <= scheduler.now()) {
           return;
         }
-        wakeAt(timer.dueNanos + random.nextLong(50_000));
+        wakeAt(timers.nextNanos() + random.nextLong(50_000));
       }
       idle = true;
       scheduler.suspend();
@@ -202,13 +178,15 @@ public final class SimLoop implements Loop {
       pending.cancel();
     }
     wakeUpAtNanos = nanos;
-    wakeUp = scheduler.after(nanos - scheduler.now(), () -> {
-      wakeUp = null;
-      if (idle) {
-        scheduler.resumeAfter(strand, 0);
-        idle = false;
-      }
-    });
+    wakeUp = scheduler.after(nanos - scheduler.now(), awake);
+  }
+
+  private void awake() {
+    wakeUp = null;
+    if (idle) {
+      scheduler.resumeAfter(strand, 0);
+      idle = false;
+    }
   }
 
   private void wake() {
@@ -258,7 +236,7 @@ public final class SimLoop implements Loop {
 
   @Override
   public Cancellable schedule(long delayNanos, Runnable task) {
-    Timer timer = new Timer(scheduler.now() + host.loops().simulated(delayNanos), timersMade++, task);
+    Event timer = new Event(scheduler.now() + host.loops().simulated(delayNanos), timersMade++, task);
     if (scheduler.current() == strand) {
       timers.add(timer);
     } else {

@@ -7,14 +7,16 @@ public final class Strand {
   final @Nullable SimHost host;
   final String name;
   final Coroutine coroutine;
+  final Runnable resumption;
   /// It does not run before this time.
   long heldUntilNanos;
   /// The name of the loop whose turn this strand runs as a borrower; null otherwise.
   @Nullable String borrowed;
 
-  Strand(@Nullable SimHost host, String name, Runnable body) {
+  Strand(Scheduler scheduler, @Nullable SimHost host, String name, Runnable body) {
     this.host = host;
     this.name = name;
     this.coroutine = new Coroutine(body);
+    this.resumption = () -> scheduler.resume(this);
   }
 }
