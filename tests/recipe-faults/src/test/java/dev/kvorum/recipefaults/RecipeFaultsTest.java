@@ -9,13 +9,16 @@ import dev.kvorum.testing.Tier;
 import org.junit.jupiter.api.Test;
 
 class RecipeFaultsTest {
+  /// Both tests use this run, because a run takes seconds.
+  private static final Journal SEED_ONE = FaultRun.embedded(1, Workload.RECIPES);
+
   @SeededTest
   void everyRecipeKeepsItsGuaranteeUnderFaults(long seed) {
     Coverage coverage = new Coverage();
     // Any change of the code gives a seed another history, so a rare situation may need a few more seeds.
     for (int i = 0; i < Tier.count(3, 1_000) || i < 50 && !coverage.missingSituations().isEmpty(); i++) {
       long round = seed + i;
-      Journal journal = FaultRun.embedded(round, Workload.RECIPES);
+      Journal journal = round == 1 ? SEED_ONE : FaultRun.embedded(round, Workload.RECIPES);
       assertThat(journal.findings())
           .as(() -> journal.historyOfFindings() + "repeat with: bin/recipe-faults " + round)
           .isEmpty();
@@ -28,12 +31,11 @@ class RecipeFaultsTest {
 
   @Test
   void aSeedHasTheSameHistoryEachTime() {
-    String first = history(1);
-    assertThat(history(1)).isNotEmpty().isEqualTo(first);
+    assertThat(history(FaultRun.embedded(1, Workload.RECIPES))).isNotEmpty().isEqualTo(history(SEED_ONE));
   }
 
   /// The keys of a queue's items contain the time of day.
-  private static String history(long seed) {
-    return FaultRun.embedded(seed, Workload.RECIPES).history().replaceAll("queue/\\d{19}", "queue/TIME");
+  private static String history(Journal journal) {
+    return journal.history().replaceAll("queue/\\d{19}", "queue/TIME");
   }
 }

@@ -8,32 +8,33 @@ import dev.kvorum.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /// The simulator as a whole: fresh seeds find nothing, and a seed is one story.
 class SimulationTest {
   private static final int SEEDS = Tier.count(3, 30);
 
+  /// The tests share their runs, because a run takes seconds.
+  private static final Map<Long, Simulation.Outcome> OUTCOMES = new HashMap<>();
+
+  private static Simulation.Outcome outcomeOf(long seed) {
+    return OUTCOMES.computeIfAbsent(seed, _ -> Simulation.play(seed, Simulator.MEMBERS_MAX, null));
+  }
+
   /// The seeds are fresh in the long tier. The quick tier plays the first fixed ones.
   @SeededTest
   void freshSeedsFindNothing(long first) {
     for (long seed = first; seed < first + SEEDS; seed++) {
-      Simulation.Outcome outcome = Simulation.play(seed, Simulator.MEMBERS_MAX, null);
-      assertThat(outcome.finding()).as("replay: bin/sim %d", seed).isNull();
+      assertThat(outcomeOf(seed).finding()).as("replay: bin/sim %d", seed).isNull();
     }
   }
 
   @SeededTest
-  void aSeedIsTheSameStoryTwice(long seed) {
-    assertThat(Simulation.play(seed, Simulator.MEMBERS_MAX, null)).as("seed %d", seed)
-        .isEqualTo(Simulation.play(seed, Simulator.MEMBERS_MAX, null));
-  }
-
-  @SeededTest
-  void aTraceThatIsToldIsTheSameAsOneThatIsNot(long seed) {
+  void aSeedIsTheSameStoryTwiceAlsoIfItsTraceIsPrinted(long seed) {
     List<String> lines = new ArrayList<>();
-    long told = Simulation.play(seed, Simulator.MEMBERS_MAX, lines::add).traceHash();
-    assertThat(told).as("seed %d", seed).isEqualTo(Simulation.play(seed, Simulator.MEMBERS_MAX, null).traceHash());
+    assertThat(Simulation.play(seed, Simulator.MEMBERS_MAX, lines::add)).as("seed %d", seed).isEqualTo(outcomeOf(seed));
     assertThat(lines).hasSizeGreaterThan(1_000);
   }
 
@@ -59,7 +60,6 @@ class SimulationTest {
             .start();
     String said = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     other.waitFor();
-    Simulation.Outcome here = Simulation.play(seed, Simulator.MEMBERS_MAX, null);
-    assertThat(said).as("seed %d", seed).contains("trace %016x".formatted(here.traceHash()));
+    assertThat(said).as("seed %d", seed).contains("trace %016x".formatted(outcomeOf(seed).traceHash()));
   }
 }
