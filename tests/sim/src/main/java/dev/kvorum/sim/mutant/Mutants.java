@@ -34,6 +34,7 @@ public final class Mutants {
   private final int jobs;
   private final boolean listing;
   private final List<String> names;
+  private final ThreadLocal<SearchProcess> processes;
 
   private Mutants(Arguments arguments) {
     root = Path.of(arguments.first("repository"));
@@ -43,6 +44,7 @@ public final class Mutants {
     jobs = arguments.number("--jobs", Runtime.getRuntime().availableProcessors(), 1, 10_000);
     listing = arguments.isGiven("--list");
     names = arguments.rest();
+    processes = ThreadLocal.withInitial(() -> new SearchProcess(root));
   }
 
   /// @param arguments the root of the sources, then what the user said
@@ -66,9 +68,10 @@ public final class Mutants {
     int missed = 0;
     ExecutorService players = Executors.newFixedThreadPool(jobs);
     try {
-      List<Future<Planted.Verdict>> verdicts = mutants.stream().map(mutant -> players.submit(() -> play(mutant))).toList();
+      List<Future<SearchProcess.Verdict>> verdicts =
+          mutants.stream().map(mutant -> players.submit(() -> play(mutant))).toList();
       for (int i = 0; i < mutants.size(); i++) {
-        Planted.Verdict verdict = verdicts.get(i).get();
+        SearchProcess.Verdict verdict = verdicts.get(i).get();
         missed += listing || verdict.isFound() ? 0 : 1;
         System.out.println(row(mutants.get(i), verdict));
       }
@@ -98,13 +101,13 @@ public final class Mutants {
     }
   }
 
-  private Planted.Verdict play(Mutant mutant) throws IOException, InterruptedException {
+  private SearchProcess.Verdict play(Mutant mutant) throws IOException {
     try (Planted planted = Planted.plant(mutant, root)) {
-      return listing ? new Planted.Verdict(null, 0) : planted.play(start, seedsMax, minutes);
+      return listing ? new SearchProcess.Verdict(null, 0) : processes.get().search(planted, start, seedsMax, minutes);
     }
   }
 
-  private String row(Mutant mutant, Planted.Verdict verdict) {
+  private String row(Mutant mutant, SearchProcess.Verdict verdict) {
     String judge = listing ? "" : verdict.isFound() ? verdict.judge() : "**nobody**";
     return "| %s | %s | %s | %s |".formatted(mutant.name(), mutant.about(), judge, listing ? "" : verdict.seeds());
   }

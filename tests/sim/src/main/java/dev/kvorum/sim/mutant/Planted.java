@@ -1,7 +1,5 @@
 package dev.kvorum.sim.mutant;
 
-import dev.kvorum.sim.Simulation;
-import dev.kvorum.sim.Simulator;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -14,38 +12,17 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
-import org.jspecify.annotations.Nullable;
 
-/// A mutant that is compiled: its classes lie in a directory of their own, which goes before ours on the class path of
-/// the JVM that plays against it.
+/// A mutant that is compiled: its classes lie in a directory of their own.
 public final class Planted implements AutoCloseable {
-  private static final Pattern FOUND = Pattern.compile("(?m)^FOUND by ([^:]+): ");
-  private static final Pattern SEEDS = Pattern.compile("(?m)^(\\d+) seeds, \\d+ with findings");
-  private static final String UNSURE = "undecided";
-  private static final String CLASS_PATH = System.getProperty("java.class.path");
-
-  /// A defect may keep a story from ever ending: how much longer than asked its JVM may take.
-  private static final long GRACE_SECONDS = 60;
+  static final String CLASS_PATH = System.getProperty("java.class.path");
 
   private final Path directory;
 
   private Planted(Path directory) {
     this.directory = directory;
-  }
-
-  /// What came of playing against a mutant.
-  ///
-  /// @param judge who found it; null when nobody did
-  /// @param seeds how many were played, the finding one included; 0 when a story did not end
-  record Verdict(@Nullable String judge, long seeds) {
-    boolean isFound() {
-      return judge != null;
-    }
   }
 
   /// @param root of the sources
@@ -69,76 +46,21 @@ public final class Planted implements AutoCloseable {
     return planted;
   }
 
+  Path directory() {
+    return directory;
+  }
+
   /// Loads the whole class path again, with the mutant's classes first.
   public URLClassLoader newClassLoader() throws IOException {
+    return newClassLoader(directory);
+  }
+
+  static URLClassLoader newClassLoader(Path directory) throws IOException {
     List<URL> urls = new ArrayList<>(List.of(directory.toUri().toURL()));
     for (String entry : CLASS_PATH.split(File.pathSeparator)) {
       urls.add(Path.of(entry).toUri().toURL());
     }
     return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
-  }
-
-  /// Plays seeds from `start` on, in a JVM of its own, until one finds something: by a judge who is sure of it, and where
-  /// nothing is found without the defect.
-  Verdict play(long start, long seedsMax, double minutes) throws IOException, InterruptedException {
-    long begun = System.nanoTime();
-    long played = 0;
-    while (true) {
-      double minutesLeft = minutes - (System.nanoTime() - begun) / 6e10;
-      if (played >= seedsMax || minutesLeft <= 0) {
-        return new Verdict(null, played);
-      }
-      Verdict verdict = playOn(start + played, seedsMax - played, minutesLeft);
-      played += verdict.seeds();
-      if (!verdict.isFound() || !UNSURE.equals(verdict.judge()) && isClean(start + played - 1)) {
-        return new Verdict(verdict.judge(), played);
-      }
-    }
-  }
-
-  /// The sources as they are find nothing in `seed`.
-  private static boolean isClean(long seed) {
-    return Simulation.play(seed, Simulator.MEMBERS_MAX, null).finding() == null;
-  }
-
-  private Verdict playOn(long start, long seedsMax, double minutes) throws IOException, InterruptedException {
-    Path output = directory.resolve("output");
-    Process process =
-        new ProcessBuilder(
-                ProcessHandle.current().info().command().orElse("java"),
-                "-Xmx1g",
-                "-XX:+UseSerialGC",
-                "--add-exports=java.base/jdk.internal.vm=ALL-UNNAMED",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-cp",
-                directory + File.pathSeparator + CLASS_PATH,
-                Simulator.class.getName(),
-                "--seeds",
-                Long.toString(seedsMax),
-                "--start",
-                Long.toString(start),
-                "--minutes",
-                Double.toString(minutes),
-                "--jobs",
-                "1")
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      if (!process.waitFor((long) (minutes * 60) + GRACE_SECONDS, TimeUnit.SECONDS)) {
-        return new Verdict(null, 0);
-      }
-    } finally {
-      process.destroyForcibly();
-    }
-    String said = Files.readString(output);
-    Matcher seeds = SEEDS.matcher(said);
-    if (!seeds.find()) {
-      throw new IllegalArgumentException("the simulator broke off: " + said);
-    }
-    Matcher found = FOUND.matcher(said);
-    return new Verdict(found.find() ? found.group(1) : null, Long.parseLong(seeds.group(1)));
   }
 
   @Override
