@@ -1,15 +1,15 @@
 package dev.kvorum.interop;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.rig.Commands;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.Repository;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -34,10 +34,11 @@ class BuildMachineTest {
   private static final Path JDK = Path.of(System.getProperty("java.home"));
 
   @TempDir static Path home;
+  @TempDir static Path scratch;
 
   @BeforeAll
   static void unpack() throws IOException {
-    Commands.run("tar", "-xzf", RealPrograms.archive().toString(), "--strip-components=1", "-C", home.toString());
+    RealPrograms.unpackArchive(home);
   }
 
   @Test
@@ -93,6 +94,7 @@ class BuildMachineTest {
     layOut("copy_runtime", directory, jdk);
 
     assertThat(filesIn(directory.resolve("runtime"))).containsAll(needed);
+    assertThat(mentions(jdk, List.of("absent", "private"))).hasSize(7);
     assertThat(mentions(directory.resolve("runtime"), List.of("private"))).isEmpty();
   }
 
@@ -120,7 +122,7 @@ class BuildMachineTest {
 
   @Test
   void theArchiveNamesNoOwner() throws IOException {
-    assertNoOwner(RealPrograms.archive());
+    assertNoOwner(RealPrograms.tar());
   }
 
   @Test
@@ -128,14 +130,16 @@ class BuildMachineTest {
   void theImageAddsOnlyProgramsAndThePinnedRoots(@TempDir Path directory) throws IOException {
     Path image = directory.resolve("image.tar");
     Path files = Files.createDirectory(directory.resolve("files"));
-    Commands.run(ROOT.resolve("dist/image").toString(), RealPrograms.archive().toString(), image.toString());
+    // The default level of compression takes most of the time, and changes no file.
+    Commands.run("env", "GZIP=-1", ROOT + "/dist/image", RealPrograms.archive().toString(), image.toString());
     Commands.run("tar", "-xf", image.toString(), "-C", directory.toString());
     assertNoOwner(image);
     Path blobs = directory.resolve("blobs/sha256");
     for (String blob : filesIn(blobs)) {
       if (Files.size(blobs.resolve(blob)) > 100_000) { // a layer
-        assertNoOwner(blobs.resolve(blob));
-        Commands.run("tar", "-xzf", blobs.resolve(blob).toString(), "--exclude=opt", "-C", files.toString());
+        Path layer = RealPrograms.gunzip(blobs.resolve(blob), directory.resolve("layer.tar"));
+        assertNoOwner(layer);
+        Commands.run("tar", "-xf", layer.toString(), "--exclude=opt", "-C", files.toString());
       }
     }
 
@@ -175,33 +179,18 @@ class BuildMachineTest {
 
   /// Says which files contain which of the texts. It also looks into jars.
   private static List<String> mentions(Path directory, List<String> texts) throws IOException {
-    List<String> found = new ArrayList<>();
-    for (String file : filesIn(directory)) {
-      try (InputStream content = Files.newInputStream(directory.resolve(file))) {
-        if (file.endsWith(".jar")) {
-          ZipInputStream jar = new ZipInputStream(content);
-          while (jar.getNextEntry() != null) {
-            search(file, jar, texts, found);
-          }
-        } else {
-          search(file, content, texts, found);
+    Path inflated = Files.createTempDirectory(scratch, "jars");
+    for (String jar : filesIn(directory).stream().filter(file -> file.endsWith(".jar")).toList()) {
+      try (var in = new ZipInputStream(new BufferedInputStream(Files.newInputStream(directory.resolve(jar))));
+          OutputStream out = Files.newOutputStream(inflated.resolve(jar.replace('/', '-')))) {
+        while (in.getNextEntry() != null) {
+          in.transferTo(out);
         }
       }
     }
-    return found;
-  }
-
-  private static void search(String file, InputStream content, List<String> texts, List<String> found)
-      throws IOException {
-    String previous = "";
-    for (byte[] bytes; (bytes = content.readNBytes(1 << 20)).length > 0; ) {
-      String chunk = previous + new String(bytes, ISO_8859_1);
-      for (String text : texts) {
-        if (chunk.contains(new String(text.getBytes(UTF_8), ISO_8859_1))) {
-          found.add(file + " has " + text);
-        }
-      }
-      previous = chunk.substring(Math.max(0, chunk.length() - 4096));
-    }
+    String grep = "LC_ALL=C grep -RaoF -e \"$@\" || [ $? = 1 ]";
+    return Commands.run("sh", "-c", grep, "sh", String.join("\n", texts), directory.toString(), inflated.toString())
+        .lines()
+        .toList();
   }
 }

@@ -2,7 +2,6 @@ package dev.kvorum.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.rig.Commands;
 import dev.kvorum.testing.Repository;
 import java.io.File;
 import java.io.IOException;
@@ -41,9 +40,7 @@ class NoticesTest {
 
   @BeforeAll
   static void unpack() throws IOException {
-    Commands.run(
-        "tar", "-xzf", RealPrograms.archive().toString(), "--strip-components=1", "--exclude=runtime",
-        "--exclude=*.aot", "-C", home.toString());
+    RealPrograms.unpackArchive(home);
   }
 
   private static List<Library> listed() throws IOException {

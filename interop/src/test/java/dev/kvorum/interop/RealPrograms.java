@@ -6,15 +6,19 @@ import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.Program;
 import dev.kvorum.testing.Repository;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /// etcd's own programs, as `interop/build-etcd` builds them, and the releases of Kvorum.
 public final class RealPrograms {
   private static @Nullable Path directory;
+  private static @Nullable Path tar;
 
   private RealPrograms() {}
 
@@ -56,5 +60,26 @@ public final class RealPrograms {
       assertThat(archives).as("archives in dist/target").hasSize(1);
       return archives.getFirst();
     }
+  }
+
+  /// The [#archive] without its compression, which takes seconds to undo. The tests of one JVM share the file.
+  public static synchronized Path tar() throws IOException {
+    if (tar == null) {
+      Path file = Files.createTempFile("kvorum-", ".tar");
+      file.toFile().deleteOnExit();
+      tar = gunzip(archive(), file);
+    }
+    return tar;
+  }
+
+  static Path gunzip(Path from, Path to) throws IOException {
+    try (InputStream in = new GZIPInputStream(Files.newInputStream(from), 1 << 16)) {
+      Files.copy(in, to, StandardCopyOption.REPLACE_EXISTING);
+    }
+    return to;
+  }
+
+  public static void unpackArchive(Path home) throws IOException {
+    Commands.run("tar", "-xf", tar().toString(), "--strip-components=1", "-C", home.toString());
   }
 }

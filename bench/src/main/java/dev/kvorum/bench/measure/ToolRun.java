@@ -4,7 +4,6 @@ import dev.kvorum.rig.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -21,15 +20,13 @@ public record ToolRun(double seconds, long anonymousPeakBytes) {
     List<String> command = new ArrayList<>(ceiling == null ? List.of() : ceiling.commandPrefix());
     command.add(tool.toString());
     command.addAll(arguments);
-    Map<String, String> variables = new HashMap<>();
-    if (ceiling != null && !ceiling.isEnforced()) {
-      String name = "KVORUM_JAVA_OPTS";
-      variables.put(name, System.getenv().getOrDefault(name, "") + " -XX:MaxRAM=" + ceiling.bytes());
-    }
     try (ChildProcess run = new ChildProcess(tool.toString(), directory.resolve("tool.log"))) {
+      if (ceiling != null && !ceiling.isEnforced()) {
+        run.addJavaOptions("-XX:MaxRAM=" + ceiling.bytes());
+      }
       run.trackMemory();
       long begunNanos = System.nanoTime();
-      run.launch(command, variables);
+      run.launch(command, Map.of());
       if (!run.process().waitFor(SECONDS_MAX, TimeUnit.SECONDS) || run.process().exitValue() != 0) {
         throw new IOException(tool + " has failed, or has not ended within " + SECONDS_MAX + " s:\n" + run.output());
       }

@@ -22,8 +22,7 @@ class ArchiveSmokeTest {
 
   @Test
   void threeMembersKeepAKeyWhenTheLeaderIsKilledAndComesBack() throws IOException {
-    String archive = RealPrograms.archive().toString();
-    Commands.run("tar", "-xzf", archive, "--strip-components=1", "-C", directory.toString());
+    RealPrograms.unpackArchive(directory);
     Program server = new Program("the archive", directory.resolve("bin/etcd"));
 
     try (Cluster cluster = Cluster.start(directory.resolve("members"), Collections.nCopies(3, server))) {

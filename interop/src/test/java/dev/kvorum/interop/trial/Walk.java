@@ -22,10 +22,10 @@ record Walk(Way way) implements Trial {
     REPLACE
   }
 
-  private static final String[] FLAGS = {"--snapshot-count=100", "--snapshot-catchup-entries=20"};
+  private static final String[] FLAGS = {"--snapshot-count=40", "--snapshot-catchup-entries=10"};
 
   /// More than the log keeps for lagging followers.
-  private static final int WRITES_MISSED = 150;
+  private static final int WRITES_MISSED = 70;
 
   private static final class Steps {
     final Stage stage;
@@ -50,7 +50,11 @@ record Walk(Way way) implements Trial {
 
     /// Stops `node` until it needs a database, and has `next` go on on its directory.
     void exchange(Node node, Program next) {
-      node.stop();
+      if (node.program().equals(stage.program())) {
+        node.stop();
+      } else {
+        node.stopAfterClients();
+      }
       load.awaitWrites(WRITES_MISSED);
       Node sender = senderFor(next);
       long before = node.logged(Node.SNAPSHOT_APPLIED);

@@ -34,7 +34,8 @@ public class ChildProcess implements AutoCloseable {
   private final String name;
   private final Path log;
   private volatile @Nullable Process process;
-  private volatile boolean paused;
+  private volatile boolean isAway;
+  private String javaOptions = "";
   private volatile long logBytesAtLaunch;
   private volatile @Nullable AnonymousPeak peak;
 
@@ -47,12 +48,20 @@ public class ChildProcess implements AutoCloseable {
     return name;
   }
 
+  /// For the JVM of each later process, if it is one of Kvorum.
+  public void addJavaOptions(String options) {
+    javaOptions = javaOptions + " " + options;
+  }
+
   /// Starts a process and does not wait.
   ///
   /// @param variables are added to the environment
   public void launch(List<String> commandLine, Map<String, String> variables) {
     ProcessBuilder builder = Commands.builder(commandLine);
     builder.environment().putAll(variables);
+    if (!javaOptions.isEmpty()) {
+      builder.environment().merge("KVORUM_JAVA_OPTS", javaOptions, String::concat);
+    }
     try {
       Files.createDirectories(log.getParent());
       logBytesAtLaunch = log.toFile().length();
@@ -115,7 +124,7 @@ public class ChildProcess implements AutoCloseable {
   public void kill() {
     Process running = process;
     process = null;
-    paused = false;
+    isAway = false;
     if (running != null) {
       awaitEnd(running.destroyForcibly(), Await.LONG);
     }
@@ -143,6 +152,14 @@ public class ChildProcess implements AutoCloseable {
     process = null;
   }
 
+  /// Like [#stop()], but [#isUp] is false at once, so that the clients of a trial end their streams. etcd waits 7 s for
+  /// an open stream.
+  public void stopAfterClients() {
+    isAway = true;
+    stop();
+    isAway = false;
+  }
+
   /// Does not use `Process.onExit`, which needs the common pool. Some tests block that pool.
   private void awaitEnd(Process ending, Duration limit) {
     try {
@@ -158,13 +175,13 @@ public class ChildProcess implements AutoCloseable {
 
   /// Sends SIGSTOP. The sockets of the process stay open.
   public void pause() {
-    paused = true;
+    isAway = true;
     signal("STOP");
   }
 
   public void resume() {
     signal("CONT");
-    paused = false;
+    isAway = false;
   }
 
   private void signal(String signal) {
@@ -175,7 +192,7 @@ public class ChildProcess implements AutoCloseable {
   /// Whether a process runs and is not paused.
   public boolean isUp() {
     Process running = process;
-    return running != null && running.isAlive() && !paused;
+    return running != null && running.isAlive() && !isAway;
   }
 
   /// Whether the process has ended by itself.

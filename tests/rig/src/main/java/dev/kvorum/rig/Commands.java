@@ -1,5 +1,6 @@
 package dev.kvorum.rig;
 
+import dev.kvorum.testing.Tier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,9 @@ public final class Commands {
   public static ProcessBuilder builder(List<String> commandLine) {
     ProcessBuilder builder = new ProcessBuilder(commandLine).redirectErrorStream(true);
     builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD"));
+    if (Tier.current() == Tier.CI) { // these processes live for seconds, so C2 would only take processor time
+      builder.environment().merge("KVORUM_JAVA_OPTS", " -XX:TieredStopAtLevel=1", String::concat);
+    }
     return builder;
   }
 

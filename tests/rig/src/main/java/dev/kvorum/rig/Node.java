@@ -189,12 +189,6 @@ public final class Node extends ChildProcess {
     variables.put(variable, value);
   }
 
-  /// For the JVM of the next start. etcd ignores them.
-  public void addJavaOptions(String options) {
-    String name = "KVORUM_JAVA_OPTS";
-    setVariable(name, variables.getOrDefault(name, System.getenv().getOrDefault(name, "")) + " " + options);
-  }
-
   /// From the next start on, the member accepts [#setFailpoint].
   public void enableFailpoints() {
     failpointAddress = host.address() + ":" + Ports.reserve();

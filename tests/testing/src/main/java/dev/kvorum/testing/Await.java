@@ -17,6 +17,7 @@ public final class Await {
   private static final long FIRST_PAUSE_NANOS = 50_000;
   private static final long LONGEST_PAUSE_NANOS = 5_000_000;
   private static final long LONGEST_SLOW_PAUSE_NANOS = 50_000_000;
+  private static final long LONGEST_REST_NANOS = 200_000_000;
 
   /// The condition did not become true within the limit, or before an interrupt.
   public static final class Timeout extends RuntimeException {
@@ -44,13 +45,24 @@ public final class Await {
     poll(what, limit, FIRST_PAUSE_NANOS, LONGEST_PAUSE_NANOS, condition);
   }
 
-  /// Pauses for up to 50 ms. This is for a condition that takes processor time, such as a request to another process.
+  /// For a condition that takes processor time, such as a request to another process. The pauses grow to 50 ms, and are
+  /// up to 200 ms longer after a slow poll.
   public static void slowly(String what, Callable<Boolean> condition) {
     slowly(() -> what, LONG, condition);
   }
 
   public static void slowly(Supplier<String> what, Duration limit, Callable<Boolean> condition) {
-    poll(what, limit, LONGEST_PAUSE_NANOS, LONGEST_SLOW_PAUSE_NANOS, condition);
+    poll(
+        what,
+        limit,
+        LONGEST_PAUSE_NANOS,
+        LONGEST_SLOW_PAUSE_NANOS,
+        () -> {
+          long begun = System.nanoTime();
+          boolean holds = condition.call();
+          pause(holds ? 0 : Math.min(System.nanoTime() - begun, LONGEST_REST_NANOS));
+          return holds;
+        });
   }
 
   /// Polls [#slowly] until `poll` returns a value, and returns that value.
