@@ -111,9 +111,7 @@ func mustAgree(t *testing.T, members []*harness.Member) {
 		if got := etcdctl(t, m, "get", "", "--from-key"); got != want {
 			t.Errorf("%s has\n%s\nnot\n%s", m.Name, got, want)
 		}
-		if got := m.HashKV(t, hash.HashRevision); got.Hash != hash.Hash {
-			t.Errorf("%s has hash %d at revision %d, not %d", m.Name, got.Hash, hash.HashRevision, hash.Hash)
-		}
+		m.MustHaveHash(t, hash.HashRevision, hash)
 	}
 }
 

@@ -63,11 +63,10 @@ func restore(t *testing.T, saved, etcdutl string, served, flags []string) {
 	if got := etcdctl(t, members[0], "get", "", "--from-key"); got != held {
 		t.Errorf("restored:\n%s\nsaved:\n%s", got, held)
 	}
-	after := members[0].HashKV(t, 0)
-	if flags == nil && (after.Hash != before.Hash || after.HashRevision != before.HashRevision) {
-		t.Errorf("saved with HashKV %v, restored with %v", before, after)
-	}
-	if flags != nil && (after.HashRevision != before.HashRevision+1000 || after.CompactRevision != after.HashRevision) {
+	if flags == nil {
+		members[0].MustHaveHash(t, 0, before)
+	} else if after := members[0].HashKV(t, 0); after.HashRevision != before.HashRevision+1000 ||
+		after.CompactRevision != after.HashRevision {
 		t.Errorf("saved at revision %d, restored at %v", before.HashRevision, after)
 	}
 	mustAgree(t, members)

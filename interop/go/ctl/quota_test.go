@@ -61,9 +61,7 @@ func TestQuotasInAClusterWithEtcd(t *testing.T) {
 		t.Error("clientv3 has not sent the refused put exactly once")
 	}
 	for _, m := range members[1:] {
-		if m.HashKV(t, revision).Hash != members[0].HashKV(t, revision).Hash {
-			t.Errorf("%s has other keys", m.Name)
-		}
+		m.MustHaveHash(t, revision, members[0].HashKV(t, revision))
 	}
 
 	harness.Await(t, "the doctor's finding", func() error {

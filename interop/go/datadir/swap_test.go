@@ -63,10 +63,7 @@ func TestSnapshotsOfEitherStartTheOther(t *testing.T) {
 		restored.Dir = snapshotAndRestore(t, m)
 		m.Terminate(t)
 		restored.Start(t)
-		again := restored.HashKV(t, 0)
-		if again.Hash != hash.Hash || again.HashRevision != hash.HashRevision {
-			t.Errorf("snapshot of %s: HashKV %v, restored under %s: %v", m.Name, hash, restored.Name, again)
-		}
+		restored.MustHaveHash(t, 0, hash)
 		load(t, restored, random, 2, 50, 1)
 		restored.Terminate(t)
 	}

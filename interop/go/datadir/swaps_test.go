@@ -151,9 +151,7 @@ func (s *swapping) judge(t *testing.T, turn int, p *pressure, before *pb.HashKVR
 		t.Errorf("compacted at %d and %d, then only at %d", before.CompactRevision, p.compacted, now.hash.CompactRevision)
 	}
 	if now.hash.CompactRevision == before.CompactRevision {
-		if again := m.HashKV(t, before.HashRevision); again.Hash != before.Hash {
-			t.Errorf("HashKV before the stop %v, now %v", before, again)
-		}
+		m.MustHaveHash(t, before.HashRevision, before)
 		s.told++
 	}
 	revision := now.now.Header.Revision

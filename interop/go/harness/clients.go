@@ -80,6 +80,14 @@ func (m *Member) HashKV(tb testing.TB, revision int64) *pb.HashKVResponse {
 	return answer
 }
 
+// MustHaveHash compares the member's HashKV at a revision (0 means the newest) with that of another member or moment.
+func (m *Member) MustHaveHash(tb testing.TB, revision int64, want *pb.HashKVResponse) {
+	tb.Helper()
+	if got := m.HashKV(tb, revision); got.Hash != want.Hash || got.HashRevision != want.HashRevision {
+		tb.Errorf("%s has the HashKV %v, not %v", m.Name, got, want)
+	}
+}
+
 // Etcdctl is a command line of the real etcdctl that waits for a slow machine:
 // by itself it allows two seconds for signing in, and five for a command.
 func Etcdctl(endpoint string, words ...string) []string {

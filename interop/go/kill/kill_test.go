@@ -98,7 +98,5 @@ func finish(t *testing.T, m *harness.Member, h *harness.History) {
 	m.Name, m.Binary = "real", harness.Reference()
 	m.Start(t)
 	h.MustMatch(t, m)
-	if again := m.HashKV(t, 0); again.Hash != hash.Hash {
-		t.Errorf("HashKV %v, under the real etcd %v", hash, again)
-	}
+	m.MustHaveHash(t, 0, hash)
 }
