@@ -34,7 +34,6 @@ public final class Mutants {
   private final int jobs;
   private final boolean listing;
   private final List<String> names;
-  private final ThreadLocal<SearchProcess> processes;
 
   private Mutants(Arguments arguments) {
     root = Path.of(arguments.first("repository"));
@@ -44,7 +43,6 @@ public final class Mutants {
     jobs = arguments.number("--jobs", Runtime.getRuntime().availableProcessors(), 1, 10_000);
     listing = arguments.isGiven("--list");
     names = arguments.rest();
-    processes = ThreadLocal.withInitial(() -> new SearchProcess(root));
   }
 
   /// @param arguments the root of the sources, then what the user said
@@ -68,10 +66,9 @@ public final class Mutants {
     int missed = 0;
     ExecutorService players = Executors.newFixedThreadPool(jobs);
     try {
-      List<Future<SearchProcess.Verdict>> verdicts =
-          mutants.stream().map(mutant -> players.submit(() -> play(mutant))).toList();
+      List<Future<Planted.Verdict>> verdicts = mutants.stream().map(mutant -> players.submit(() -> play(mutant))).toList();
       for (int i = 0; i < mutants.size(); i++) {
-        SearchProcess.Verdict verdict = verdicts.get(i).get();
+        Planted.Verdict verdict = verdicts.get(i).get();
         missed += listing || verdict.isFound() ? 0 : 1;
         System.out.println(row(mutants.get(i), verdict));
       }
@@ -101,13 +98,13 @@ public final class Mutants {
     }
   }
 
-  private SearchProcess.Verdict play(Mutant mutant) throws IOException {
+  private Planted.Verdict play(Mutant mutant) throws IOException, InterruptedException {
     try (Planted planted = Planted.plant(mutant, root)) {
-      return listing ? new SearchProcess.Verdict(null, 0) : processes.get().search(planted, start, seedsMax, minutes);
+      return listing ? new Planted.Verdict(null, 0) : planted.play(start, seedsMax, minutes);
     }
   }
 
-  private String row(Mutant mutant, SearchProcess.Verdict verdict) {
+  private String row(Mutant mutant, Planted.Verdict verdict) {
     String judge = listing ? "" : verdict.isFound() ? verdict.judge() : "**nobody**";
     return "| %s | %s | %s | %s |".formatted(mutant.name(), mutant.about(), judge, listing ? "" : verdict.seeds());
   }

@@ -38,14 +38,13 @@ class MutantsTest {
   /// A few of those that are found soon, with seeds that nobody has played.
   @LongTier
   @SeededTest
-  void mutantsDrawnByChanceAreFound(long seed) throws IOException {
+  void mutantsDrawnByChanceAreFound(long seed) throws IOException, InterruptedException {
     List<Mutant> left = new ArrayList<>(all().stream().filter(mutant -> mutant.rarity() == Mutant.Rarity.QUICK).toList());
     SplittableRandom random = new SplittableRandom(seed);
     for (int i = 0; i < DRAWN; i++) {
       Mutant mutant = left.remove(random.nextInt(left.size()));
-      try (Planted planted = Planted.plant(mutant, Repository.root());
-          SearchProcess process = new SearchProcess(Repository.root())) {
-        SearchProcess.Verdict verdict = process.search(planted, seed, SEEDS_MAX, MINUTES_MAX);
+      try (Planted planted = Planted.plant(mutant, Repository.root())) {
+        Planted.Verdict verdict = planted.play(seed, SEEDS_MAX, MINUTES_MAX);
         System.out.println(mutant.name() + ": " + verdict + ", seeds from " + seed);
         assertThat(verdict.isFound()).as("%s, with -Dkvorum.seed=%d", mutant.name(), seed).isTrue();
       }
