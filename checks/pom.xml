@@ -39,7 +39,7 @@
                   <configLocation>${project.basedir}/style.xml</configLocation>
                   <suppressionsLocation>${project.basedir}/exempt.xml</suppressionsLocation>
                   <sourceDirectories>
-                    <sourceDirectory>${project.parent.basedir}</sourceDirectory>
+                    <sourceDirectory>${maven.multiModuleProjectDirectory}</sourceDirectory>
                   </sourceDirectories>
                   <includes>*/src/*/java/**/*.java,*/*/src/*/java/**/*.java</includes>
                   <includeResources>false</includeResources>
