@@ -23,6 +23,8 @@ final class CompiledModules {
   private final JavaClasses classes;
 
   /// Reads neither the generated classes of `protos` nor those of libraries. The rules need only their names.
+  ///
+  /// @param modules `api` before `client`, which has a copy of its classes
   CompiledModules(Collection<String> modules) throws IOException {
     List<Path> directories = new ArrayList<>();
     for (String module : modules) {
@@ -30,7 +32,8 @@ final class CompiledModules {
       try (Stream<Path> files = Files.walk(directory)) {
         files.map(file -> directory.relativize(file).toString())
             .filter(name -> name.endsWith(".class"))
-            .forEach(name -> moduleOfClass.put(name.replace(".class", "").replace(File.separatorChar, '.'), module));
+            .map(name -> name.replace(".class", "").replace(File.separatorChar, '.'))
+            .forEach(name -> moduleOfClass.putIfAbsent(name, module));
       }
       if (!module.equals("protos")) {
         directories.add(directory);

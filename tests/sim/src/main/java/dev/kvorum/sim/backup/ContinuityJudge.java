@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// A new history has a cause if the member that chose its ID ran on copied files. It also has one if that member knew
 /// of no history, and may lack the last entry of each history that it has listed.
 final class ContinuityJudge {
-  private static final String GAPS = "backup gaps have a cause";
-  private static final String HISTORIES = "backup histories have a cause";
+  private static final String GAP_JUDGE = "backup gaps have a cause";
+  private static final String HISTORY_JUDGE = "backup histories have a cause";
 
   /// A buffer holds at least this part of its limit in records. Each of its chunks can be half empty, the first can
   /// hold older records, and the last can be empty.
@@ -138,7 +138,8 @@ final class ContinuityJudge {
       cluster.excuse(Excuse.BACKUP_GAP);
     } else {
       String reason = gap.header().getGapReason();
-      cluster.found(GAPS, "%s records %s after %s: %s".formatted(writer, history.pathOf(gap.name()), previous, reason));
+      cluster.found(
+          GAP_JUDGE, "%s records %s after %s: %s".formatted(writer, history.pathOf(gap.name()), previous, reason));
     }
   }
 
@@ -157,7 +158,7 @@ final class ContinuityJudge {
   /// @param choice null if a member of another cluster has chosen the ID
   private void checkHistory(History history, @Nullable Choice choice) {
     if (choice != null && !hasCause(choice)) {
-      cluster.found(HISTORIES, history.name() + " is needless: " + choice);
+      cluster.found(HISTORY_JUDGE, history.name() + " is needless: " + choice);
     } else if (!tails.isEmpty()) {
       cluster.excuse(Excuse.SECOND_HISTORY);
     }
