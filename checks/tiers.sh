@@ -37,7 +37,7 @@ step() {
 # The Java tests of the module interop, against the archive and the jars that are already built. $@ goes to Maven.
 interop_java_tests() {
   mvn -B -ntp -pl interop -am verify -DskipUnitTests -Dexec.skip -Dkvorum.archive=no -Denforcer.skip \
-    -Dmaven.compiler.useIncrementalCompilation=false "$@"
+    -DforkCount=1 -Dmaven.compiler.useIncrementalCompilation=false "$@"
 }
 
 # The tests of examples/ on Java $1, against the installed artifacts.

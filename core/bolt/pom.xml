@@ -14,7 +14,6 @@
     <maven.compiler.release>21</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <exempt>BoltBenchmarkBolt|BoltBenchmarkLmdb|BoltBenchmarkTable|BoltTest|Bucket|Checker|CheckerTest|Compaction|Contents|CopyTest|CorruptionTest|FailingDiskTest|FreePagesTest|ListedPagesTest|MetaTest|PageWriter|PowerLossTest|ReaderStressTest|RottenBitsTest|Salvage|SurgeryTest|VersionsTest</exempt>
-    <forkCount>2</forkCount>
   </properties>
   <dependencies>
     <dependency>

@@ -13,7 +13,6 @@
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
-    <forkCount>2</forkCount>
   </properties>
   <dependencies>
     <dependency>

@@ -14,7 +14,6 @@
     <maven.compiler.release>21</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <exempt>BackendTest|CompactionTest|ConcurrentReadersTest|IndexView|KeyEntryTest|KeyIndex|KvBenchmark|KvStoreModelTest|KvTxnTest|Lease|LeaseExpiryTest|Leases|RangeTest|ReplayTest|RequestCost|RunMerge|StateMachine</exempt>
-    <forkCount>2</forkCount>
   </properties>
   <dependencies>
     <dependency>

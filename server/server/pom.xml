@@ -14,7 +14,7 @@
     <maven.compiler.release>21</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <exempt>MemoryCeilingTest</exempt>
-    <forkCount>3</forkCount>
+    <forkCount>2</forkCount>
   </properties>
   <dependencies>
     <dependency>
@@ -202,6 +202,7 @@
                   <argLine>
                     ${test.jvm.args} -Dkvorum.tls.native=true -Djava.library.path=target/native/META-INF/native
                   </argLine>
+                  <forkCount>1</forkCount>
                   <includes>
                     <include>Tls*Test</include>
                     <include>*Handshake*Test</include>

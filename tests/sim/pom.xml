@@ -15,7 +15,6 @@
     <exempt>CandidateTest|CheckpointTest|Cluster|DatabaseLives|Linearizer|LogLives|MutantsTest|PausedLeaderTest|ReconfigClient|RemovalTest|Requests|Stage|WatchClient</exempt>
     <!-- continuations are the JDK's own: see dev.kvorum.sim.world.Coroutine -->
     <continuations>--add-exports=java.base/jdk.internal.vm=ALL-UNNAMED</continuations>
-    <forkCount>2</forkCount>
   </properties>
   <dependencies>
     <dependency>

@@ -10,9 +10,6 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>ctl</artifactId>
-  <properties>
-    <forkCount>2</forkCount>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.kvorum</groupId>

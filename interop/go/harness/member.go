@@ -20,6 +20,10 @@ const readyMessage = "ready to serve client requests"
 // startTimeout bounds a start; a first start of bin/etcd may have to build.
 const startTimeout = 120 * time.Second
 
+// littleCompiling saves a third of the processor time of a server that lives for
+// seconds: no C2, and no compiling of the trained methods in advance.
+const littleCompiling = "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining"
+
 var memberCount atomic.Int64
 
 // Member is one single-member cluster: a command line, a data directory, and
@@ -125,7 +129,11 @@ func (m *Member) Launch(tb testing.TB) *Process {
 	if m.process != nil && m.process.Running() {
 		tb.Fatalf("%s is running already", m.Name)
 	}
-	m.process = Launch(tb, m.CommandLine(), m.Env, m.LogPath)
+	env := m.Env
+	if env == nil && !IsLongTier() {
+		env = append(os.Environ(), "KVORUM_JAVA_OPTS="+littleCompiling+" "+os.Getenv("KVORUM_JAVA_OPTS"))
+	}
+	m.process = Launch(tb, m.CommandLine(), env, m.LogPath)
 	return m.process
 }
 

@@ -221,7 +221,7 @@ class SeveralMembersTest {
     Map<String, String> urls = new LinkedHashMap<>(Map.of("m0", freeUrl(), "m1", freeUrl(), "m2", freeUrl()));
     String list = "--initial-cluster=" + text(urls);
     urls.forEach((name, url) -> start(config(name, url, list)));
-    TestServer.serveAll(servers.values());
+    awaitReady(); // All streams open during the election timeout. After the updates, the members have only those.
     removed("m2").stop();
     for (String name : List.of("m0", "m1")) {
       urls.put(name, freeUrl());

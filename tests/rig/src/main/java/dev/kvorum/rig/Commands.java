@@ -9,6 +9,10 @@ import java.util.List;
 
 /// Other programs, run to their end.
 public final class Commands {
+  /// For processes that live for seconds: no C2, and no compiling of the trained methods in advance.
+  private static final String LITTLE_COMPILING =
+      " -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining";
+
   private Commands() {}
 
   /// The path of a program of the JDK that runs this code.
@@ -25,8 +29,8 @@ public final class Commands {
   public static ProcessBuilder builder(List<String> commandLine) {
     ProcessBuilder builder = new ProcessBuilder(commandLine).redirectErrorStream(true);
     builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD"));
-    if (Tier.current() == Tier.CI) { // these processes live for seconds, so C2 would only take processor time
-      builder.environment().merge("KVORUM_JAVA_OPTS", " -XX:TieredStopAtLevel=1", String::concat);
+    if (Tier.current() == Tier.CI) {
+      builder.environment().merge("KVORUM_JAVA_OPTS", LITTLE_COMPILING, String::concat);
     }
     return builder;
   }
