@@ -12,9 +12,6 @@ final class PageWriter {
   /// Direct memory is scarce. Only a page that is not a leaf can need a longer buffer, which is not kept.
   private static final int BUFFER_BYTES = 1 << 20;
 
-  /// The size of the buffer until a commit needs more. Many databases never do.
-  private static final int FIRST_BUFFER_BYTES = 64 << 10;
-
   /// A write goes on to at most about so many. Linux caches what one call writes in blocks as large as it can, and
   /// then walks all of a block for each page of it written later: after writes of 1 MiB, commits of scattered pages
   /// took twice the processor time. Writes of one page each cost more in calls than they save.
@@ -128,10 +125,6 @@ final class PageWriter {
   /// Room for a page, to be filled at once, zeros included. @return its index in [#buffer]
   int room(long id, int span) throws IOException {
     long bytes = (long) span * pageSize;
-    if (used + bytes > buffer.capacity() && buffer.capacity() < BUFFER_BYTES) {
-      int capacity = used + bytes <= FIRST_BUFFER_BYTES ? FIRST_BUFFER_BYTES : BUFFER_BYTES;
-      buffer = ByteBuffer.allocateDirect(capacity).order(ByteOrder.LITTLE_ENDIAN).put(0, buffer, 0, used);
-    }
     if (used + bytes > buffer.capacity() || count == ids.length) {
       flush();
       fitBuffer(bytes);
