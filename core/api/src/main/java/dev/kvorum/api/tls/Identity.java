@@ -20,6 +20,16 @@ public record Identity(List<X509Certificate> chain, PrivateKey key) {
   /// @param key a PEM file, possibly the same
   /// @throws IOException with etcd's message when they are invalid or do not match
   public static Identity of(byte[] certificates, byte[] key) throws IOException {
+    return read(certificates, key, false);
+  }
+
+  /// As [#of], but trusts the public key in an elliptic-curve key file. That saves a tool a tenth of a second. If the
+  /// private number beside it is damaged, the handshake fails.
+  public static Identity ofClient(byte[] certificates, byte[] key) throws IOException {
+    return read(certificates, key, true);
+  }
+
+  private static Identity read(byte[] certificates, byte[] key, boolean trustsPoint) throws IOException {
     List<Pem> blocks = Pem.blocksOf(certificates);
     if (blocks.isEmpty()) {
       throw new IOException("tls: failed to find any PEM data in certificate input");
@@ -33,7 +43,7 @@ public record Identity(List<X509Certificate> chain, PrivateKey key) {
               : "tls: failed to find \"CERTIFICATE\" PEM block in certificate input");
     }
     PrivateKey found = KeyReader.read(Pem.blocksOf(key));
-    if (!fit(chain.get(0).getPublicKey(), found)) {
+    if (!fit(chain.get(0).getPublicKey(), found, trustsPoint)) {
       throw new IOException("tls: private key does not match public key");
     }
     return new Identity(List.copyOf(chain), found);
@@ -43,13 +53,13 @@ public record Identity(List<X509Certificate> chain, PrivateKey key) {
     return chain.get(0);
   }
 
-  private static boolean fit(PublicKey open, PrivateKey secret) throws IOException {
+  private static boolean fit(PublicKey open, PrivateKey secret, boolean trustsPoint) throws IOException {
     if (secret instanceof RSAPrivateCrtKey one) {
       return open instanceof RSAPublicKey other
           && other.getModulus().equals(one.getModulus())
           && other.getPublicExponent().equals(one.getPublicExponent());
     }
-    Der point = secret.getAlgorithm().equals("EC") ? pointIn(secret) : null;
+    Der point = trustsPoint && secret.getAlgorithm().equals("EC") ? pointIn(secret) : null;
     if (point != null) {
       List<Der> parts = Der.parse(open.getEncoded()).parts();
       if (Arrays.equals(Der.parse(point.content()).content(), parts.get(parts.size() - 1).content())) {
@@ -69,7 +79,6 @@ public record Identity(List<X509Certificate> chain, PrivateKey key) {
     return null;
   }
 
-  /// The sure way, which costs a tool that has just started a tenth of a second.
   private static boolean verifies(PublicKey open, PrivateKey secret) {
     String algorithm = secret.getAlgorithm();
     try {

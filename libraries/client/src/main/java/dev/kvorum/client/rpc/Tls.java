@@ -83,7 +83,7 @@ public record Tls(
         throw new IOException(
             "KeyFile and CertFile must both be present[key: " + textOf(key) + ", cert: " + textOf(certificate) + "]");
       }
-      identity = Identity.of(PemFiles.read(certificate), PemFiles.read(key));
+      identity = Identity.ofClient(PemFiles.read(certificate), PemFiles.read(key));
     }
     if (!verifies) {
       return new Material(identity, null);

@@ -88,6 +88,17 @@ class IdentityTest {
     assertThatThrownBy(() -> read(certificate, "")).hasMessage("tls: failed to find any PEM data in key input");
   }
 
+  @Test
+  void aDamagedPrivateNumberBesideTheRightPublicKeyIsRefused() throws Exception {
+    Der bare = Der.parse(unwrapped(issued.keys()));
+    Der curve = Der.of(0xa0, Der.oid("1.2.840.10045.3.1.7"));
+    Der point = Der.of(0xa1, Der.parse(issued.keys().getPublic().getEncoded()).part(1));
+    Der number = bare.part(1);
+    number.content()[20] ^= 1;
+    String damaged = text(Pem.encode("EC PRIVATE KEY", Der.sequence(bare.part(0), number, curve, point).encoded()));
+    assertThatThrownBy(() -> read(certificate, damaged)).hasMessage("tls: private key does not match public key");
+  }
+
   @ParameterizedTest
   @CsvSource({"0.5, has no end", "0.97, has no end"})
   void aFileThatIsHalfWrittenIsToldFromAWholeOne(double written, String complaint) {
