@@ -90,7 +90,9 @@
     <skipUnitTests>${skipTests}</skipUnitTests>
     <!-- C1 alone: short tests end before C2 has paid for its CPU time -->
     <test.jit.level>1</test.jit.level>
-    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
+    <!-- set by checks/coverage -->
+    <test.agent/>
+    <test.jvm.args>${test.agent} -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
   </properties>
 
   <dependencyManagement>
