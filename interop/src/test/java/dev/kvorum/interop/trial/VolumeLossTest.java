@@ -53,6 +53,7 @@ class VolumeLossTest {
         Etcdctl.run(first, command);
       }
       healing.useRootPassword("secret");
+      healing.awaitHealthy(); // logs the nodes' channels in
 
       for (int loss = 1; loss <= 2; loss++) {
         Etcdctl.run(first, "put before-loss-" + loss + " kept" + ROOT);
