@@ -30,11 +30,6 @@ public final class LoadLoop implements AutoCloseable {
     this.endpoint = endpoint;
   }
 
-  /// To a server without protection.
-  public LoadLoop(int port) throws IOException {
-    this(Endpoint.plain(port));
-  }
-
   public Http2Connection connect() throws IOException {
     return connect(Http2Connection.USUAL_WINDOW_BYTES);
   }

@@ -21,16 +21,6 @@ final class RangeScanner {
   private long count;
   private boolean malformed;
 
-  void begin() {
-    part = Part.TAG;
-    number = 0;
-    shift = 0;
-    skipLeft = 0;
-    keys = 0;
-    count = 0;
-    malformed = false;
-  }
-
   void scan(byte[] bytes, int offset, int length) {
     int at = offset;
     int end = offset + length;

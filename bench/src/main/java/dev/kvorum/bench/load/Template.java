@@ -151,10 +151,6 @@ public final class Template {
     return Arrays.copyOf(found, count);
   }
 
-  public String path() {
-    return path;
-  }
-
   public byte[] frame() {
     return frame;
   }

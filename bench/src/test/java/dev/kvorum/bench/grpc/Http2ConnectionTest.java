@@ -52,7 +52,7 @@ class Http2ConnectionTest {
             .addService(new Leases())
             .build()
             .start();
-    loop = new LoadLoop(server.getPort());
+    loop = new LoadLoop(Endpoint.plain(server.getPort()));
   }
 
   @AfterEach

@@ -25,11 +25,10 @@ class RangeScannerTest {
   @SeededTest
   void keysAreCountedWhereverTheAnswerIsCut(long seed) {
     Random random = new Random(seed);
-    RangeScanner scanner = new RangeScanner();
     for (int run = 0; run < 200; run++) {
       int keys = random.nextInt(300);
       byte[] answer = answer(keys, 1_000_000 + keys);
-      scanner.begin();
+      RangeScanner scanner = new RangeScanner();
       for (int at = 0; at < answer.length; ) {
         int length = Math.min(answer.length - at, 1 + random.nextInt(run % 2 == 0 ? 3 : 5_000));
         scanner.scan(answer, at, length);
@@ -45,7 +44,6 @@ class RangeScannerTest {
   void anAnswerCutShortIsNotWhole() {
     byte[] answer = answer(3, 3);
     RangeScanner scanner = new RangeScanner();
-    scanner.begin();
     scanner.scan(answer, 0, answer.length - 1);
     assertThat(scanner.isWhole()).isFalse();
   }
@@ -55,7 +53,6 @@ class RangeScannerTest {
     byte[] nonsense = new byte[64];
     Arrays.fill(nonsense, (byte) 0xff);
     RangeScanner scanner = new RangeScanner();
-    scanner.begin();
     scanner.scan(nonsense, 0, nonsense.length);
     assertThat(scanner.isWhole()).isFalse();
   }

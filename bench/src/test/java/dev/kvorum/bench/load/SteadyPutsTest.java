@@ -154,7 +154,7 @@ class SteadyPutsTest {
   @Test
   void aListIsCountedAndNotKept() throws IOException {
     ListCall call = new ListCall();
-    try (LoadLoop loop = new LoadLoop(server.getPort())) {
+    try (LoadLoop loop = new LoadLoop(Endpoint.plain(server.getPort()))) {
       byte[] all = Template.all(Keys.REGISTRY, range -> range).frame();
       loop.await(loop.connect(1 << 16), call, Template.RANGE, all, WAIT_NANOS_MAX);
     }
