@@ -8,30 +8,26 @@ import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.api.mvccpb.KeyValue;
 import dev.kvorum.bench.load.Template;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.TlsFiles;
 import dev.kvorum.rig.TrustAll;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
-import io.netty.handler.ssl.SslContextBuilder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
-import javax.net.ssl.KeyManagerFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TlsWireTest {
-  private static final char[] PASSWORD = "password".toCharArray();
-
   @TempDir Path directory;
   private final Set<String> tokens = new ConcurrentSkipListSet<>();
 
@@ -49,31 +45,17 @@ class TlsWireTest {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
         ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-      tokens.add(String.valueOf(headers.get(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER))));
+      tokens.add(String.valueOf(headers.get(Node.TOKEN)));
       return next.startCall(call, headers);
     }
   }
 
-  private KeyManagerFactory certificate() throws Exception {
-    Path store = directory.resolve("store");
-    Process keytool =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair", "-alias", "own",
-                "-keyalg", "EC", "-dname", "CN=own", "-storetype", "PKCS12", "-storepass", new String(PASSWORD),
-                "-keystore", store.toString())
-            .inheritIO()
-            .start();
-    assertThat(keytool.waitFor()).isZero();
-    KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    keys.init(KeyStore.getInstance(store.toFile(), PASSWORD), PASSWORD);
-    return keys;
-  }
-
   @Test
   void whatIsSaidArrivesWholeHoweverMuchItIsAndWithTheToken() throws Exception {
+    TlsFiles files = TlsFiles.selfSigned(directory);
     Server server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .sslContext(GrpcSslContexts.configure(SslContextBuilder.forServer(certificate())).build())
+            .useTransportSecurity(files.certificate().toFile(), files.privateKey().toFile())
             .maxInboundMessageSize(64 << 20)
             .addService(new Echo())
             .intercept(new Doorman())

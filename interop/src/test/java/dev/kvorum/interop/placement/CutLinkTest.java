@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
-import dev.kvorum.api.etcdserverpb.KVGrpc;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Commands;
@@ -70,7 +69,7 @@ class CutLinkTest {
 
   private static boolean takesWrite(Node node) {
     try {
-      return KVGrpc.newBlockingStub(node.channel())
+      return node.keys()
           .withDeadlineAfter(500, TimeUnit.MILLISECONDS)
           .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build())
           .hasHeader();

@@ -9,7 +9,6 @@ import dev.kvorum.client.rpc.ClusterSettings;
 import dev.kvorum.recipefaults.TestCluster;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Conditions;
-import dev.kvorum.rig.Host;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
 import java.nio.file.Path;
@@ -24,15 +23,13 @@ import java.util.concurrent.TimeUnit;
 
 /// Three server processes on the loopback, in real time.
 final class ProcessCluster implements TestCluster, AutoCloseable {
-  private static final List<String> FLAGS = List.of("--heartbeat-interval=50", "--election-timeout=500");
-
   private final Cluster cluster;
   /// Several threads, so that the threads of a client process run in parallel.
   private final ForkJoinPool carriers =
       new ForkJoinPool(4, ForkJoinPool.defaultForkJoinWorkerThreadFactory, null, true);
 
   ProcessCluster(Path directory) {
-    this.cluster = new Cluster(directory, Conditions.NONE, FLAGS, _ -> Host.LOOPBACK);
+    this.cluster = new Cluster(directory, Conditions.NONE, "--heartbeat-interval=50", "--election-timeout=500");
   }
 
   /// Returns when all members serve.
@@ -70,7 +67,7 @@ final class ProcessCluster implements TestCluster, AutoCloseable {
 
   @Override
   public Calls connect(Random random) {
-    List<String> endpoints = new ArrayList<>(cluster.nodes().stream().map(Node::clientUrl).toList());
+    List<String> endpoints = new ArrayList<>(List.of(cluster.clientUrls()));
     Collections.shuffle(endpoints, random);
     return new dev.kvorum.client.rpc.Cluster(ClusterSettings.of(endpoints));
   }

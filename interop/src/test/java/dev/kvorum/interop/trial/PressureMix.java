@@ -2,10 +2,10 @@ package dev.kvorum.interop.trial;
 
 import dev.kvorum.rig.Conditions;
 import dev.kvorum.rig.Stall;
+import dev.kvorum.testing.Arguments;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
@@ -31,7 +31,7 @@ record PressureMix(Conditions conditions, boolean hasTls, List<Phase> phases) {
     @Override
     public String toString() {
       String windows = !stall.isGrpcReader() ? "" : hasWideWindows ? " (open windows)" : " (closed windows)";
-      return count + " " + stall.name().toLowerCase(Locale.ROOT).replace('_', '-') + windows + at(isAtLeader);
+      return count + " " + Arguments.word(stall) + windows + at(isAtLeader);
     }
   }
 
