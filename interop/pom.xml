@@ -12,6 +12,7 @@
   <description>Our bytes and wire against the Go programs and other clients. Tests only.</description>
 
   <properties>
+    <!-- checks/tiers.sh sets 1: two trials with a network of their own would use the same addresses -->
     <forkCount>2</forkCount>
   </properties>
   <dependencyManagement>

@@ -69,8 +69,7 @@ public record ReplicaWatchers(int watchers, int rate, long nanos, int rounds, Si
   }
 
   /// Each of `count` watchers has a key of its own.
-  private double leaderMillis(Node leader, Node replica, SteadyPuts puts, int count)
-      throws IOException {
+  private double leaderMillis(Node leader, Node replica, SteadyPuts puts, int count) throws IOException {
     Tally events = new Tally();
     try (LoadLoop loop = new LoadLoop(Endpoint.of(replica))) {
       List<Http2Connection> connections = new ArrayList<>();

@@ -30,7 +30,8 @@ public record Steady(
     int keys,
     int valueBytes,
     int rounds,
-    Sides sides) implements Command {
+    Sides sides)
+    implements Command {
   /// @param rate puts per second
   record Setup(int members, boolean tls, int rate) {
     String name() {

@@ -14,14 +14,16 @@ import java.nio.file.Path;
 /// @param rate of the steady puts, per second
 /// @param seconds of writes and compactions (`pauses`), or between the load and the first stop (`restart`)
 public record Large(
-    boolean isRestart, int members,
+    boolean isRestart,
+    int members,
     int keys,
     int valueBytes,
     int leases,
     int rate,
     int seconds,
     int rounds,
-    Sides sides) implements Command {
+    Sides sides)
+    implements Command {
   public static Large parse(Path root, Arguments arguments, boolean isRestart) {
     int keys = arguments.number("--keys", 10_000_000, 1_000, 500_000_000);
     return new Large(

@@ -61,7 +61,7 @@ public final class MeasuredCluster extends Cluster {
     return directory;
   }
 
-  /// From the next start on, like the following settings.
+  /// For all members, from their next start on. The same holds for the limits and the TLS below.
   public void addFlags(String... flags) {
     nodes().forEach(node -> node.addFlags(flags));
   }

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Lets the sides take turns, and prints one table of their [Figures]. Each method tells whether all has succeeded.
+/// Lets the sides take turns, and prints one table of their [Figures]. A result of false means that a turn has failed.
 public final class Rounds {
   /// One side's measurement in one round.
   @FunctionalInterface

@@ -29,7 +29,8 @@ public record Backup(
     int megabytes,
     int entries,
     @Nullable Path keep,
-    Sides sides) implements Command {
+    Sides sides)
+    implements Command {
   public static Backup parse(Path root, Arguments arguments) {
     String keep = arguments.text("--keep", "");
     Backup options =

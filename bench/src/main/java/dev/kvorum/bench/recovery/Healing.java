@@ -12,8 +12,7 @@ import java.util.List;
 /// @param rate of the steady puts, per second
 /// @param turns of each cluster in a round of [ChecksumRounds], for each load
 /// @param members of the clusters of [ChecksumRounds]
-public record Healing(
-    List<String> parts, int megabytes, int rate, int rounds, int turns, int members, Sides sides)
+public record Healing(List<String> parts, int megabytes, int rate, int rounds, int turns, int members, Sides sides)
     implements Command {
   public static Healing parse(Path root, Arguments arguments) {
     return new Healing(

@@ -189,7 +189,7 @@ public class ChildProcess implements AutoCloseable {
     Commands.run("sh", "-c", "kill -s " + signal + " " + pid());
   }
 
-  /// Whether a process runs and is not paused.
+  /// Whether a process runs, and is neither paused nor in [#stopAfterClients].
   public boolean isUp() {
     Process running = process;
     return running != null && running.isAlive() && !isAway;

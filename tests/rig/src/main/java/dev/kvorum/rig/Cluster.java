@@ -37,7 +37,7 @@ public class Cluster implements AutoCloseable {
   /// The strict check of a change needs all members connected for 5 s, and a new member has to come up first.
   private static final Duration RECONFIGURATION = Duration.ofSeconds(90);
 
-  /// A change whose response was lost has this long to show.
+  /// Between a failed request and the check of whether it has had its effect.
   private static final long RETRY_PAUSE_NANOS = 150_000_000;
 
   private final Path directory;
@@ -90,7 +90,7 @@ public class Cluster implements AutoCloseable {
     nodes.forEach(Node::awaitReady);
   }
 
-  /// The same without the start.
+  /// Like [#found], but starts no member.
   public void define(List<Program> programs, Consumer<Node> prepare) {
     programs.forEach(program -> nodes.add(next(program)));
     nodes.forEach(prepare);

@@ -291,7 +291,7 @@ public final class Node extends ChildProcess {
     var _ = keys().put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(value).build());
   }
 
-  /// The cluster's revision, by a linearizable read.
+  /// The cluster's revision, by a linearizable read. With authentication, call [#logIn] first.
   public long revision() {
     RangeRequest any = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("any")).build();
     return keys().range(any).getHeader().getRevision();

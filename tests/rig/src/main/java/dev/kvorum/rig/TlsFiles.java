@@ -73,7 +73,7 @@ public record TlsFiles(Path directory) {
     return Stream.concat(flags(prefix).stream(), trust).toList();
   }
 
-  /// They show the certificate of [#selfSigned].
+  /// For a client in this JVM that presents the certificate of [#selfSigned].
   public KeyManager[] keyManagers() {
     return read(
         store -> {
