@@ -219,12 +219,18 @@ class SeveralMembersTest {
   @Test
   void aSelfHealingMemberCatchesUpAfterItHasMissedAChangeOfAddresses() throws Exception {
     Map<String, String> urls = new LinkedHashMap<>(Map.of("m0", freeUrl(), "m1", freeUrl(), "m2", freeUrl()));
+    Map<String, String> moved = Map.of("m0", freeUrl(), "m1", freeUrl());
     String list = "--initial-cluster=" + text(urls);
-    urls.forEach((name, url) -> start(config(name, url, list)));
-    awaitReady(); // All streams open during the election timeout. After the updates, the members have only those.
+    // After an update, the peers dial only the new address. So a member that moves listens on both until it restarts.
+    for (String name : List.of("m0", "m1")) {
+      String old = urlOf(name, urls);
+      start(config(name, old, list, "--listen-peer-urls=" + old + "," + urlOf(name, moved)));
+    }
+    start(config("m2", urlOf("m2", urls), list));
+    TestServer.serveAll(servers.values());
     removed("m2").stop();
     for (String name : List.of("m0", "m1")) {
-      urls.put(name, freeUrl());
+      urls.put(name, urlOf(name, moved));
       MemberUpdateRequest.Builder update = MemberUpdateRequest.newBuilder().setID(server(name).member().memberId());
       put(server(name), "before the move"); // waits for a leader
       cluster(server(name)).memberUpdate(update.addPeerURLs(urlOf(name, urls)).build());

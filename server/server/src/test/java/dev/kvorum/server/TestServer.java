@@ -73,7 +73,7 @@ public final class TestServer {
   }
 
   /// Serves clients once the members have a leader. The first member campaigns at once, which saves the wait for an
-  /// election timeout.
+  /// election timeout. Some streams between the members may not be open yet.
   static void serveAll(Collection<EtcdServer> servers) throws Exception {
     Member first = servers.iterator().next().member();
     Await.until(
