@@ -101,8 +101,7 @@ class SeveralMembersTest {
 
   private void awaitReady() throws Exception {
     for (EtcdServer server : servers.values()) {
-      server.whenReady().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-      server.serveClients();
+      TestServer.serve(server);
     }
   }
 
@@ -200,8 +199,7 @@ class SeveralMembersTest {
     cluster(server("m0")).memberAdd(MemberAddRequest.newBuilder().addPeerURLs(urlOf("added", grown)).build());
     start(
         config("added", urlOf("added", grown), "--initial-cluster-state=existing", "--initial-cluster=" + text(grown)));
-    server("added").whenReady().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-    server("added").serveClients();
+    TestServer.serve(server("added"));
 
     removed("m0").stop();
     start(forcing).whenReady().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -374,9 +372,7 @@ class SeveralMembersTest {
         .memberUpdate(MemberUpdateRequest.newBuilder().setID(moving.member().memberId()).addPeerURLs(url).build());
     moving.stop();
     // what the flags say of the cluster is old, and counts no more
-    EtcdServer moved = start(config("m2", url, "--initial-cluster=" + text(urls)));
-    moved.whenReady().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-    moved.serveClients();
+    EtcdServer moved = TestServer.serve(start(config("m2", url, "--initial-cluster=" + text(urls))));
     put(moved, "from there");
     mustHave(server("m1"), "from there");
   }

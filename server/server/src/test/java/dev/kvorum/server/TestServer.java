@@ -66,7 +66,8 @@ public final class TestServer {
     return serve(EtcdServer.start(config, (what, cause) -> {}, shared, stallNanos));
   }
 
-  private static EtcdServer serve(EtcdServer server) throws Exception {
+  /// Serves clients once the server is ready.
+  static EtcdServer serve(EtcdServer server) throws Exception {
     server.whenReady().get(30, TimeUnit.SECONDS);
     server.serveClients();
     return server;
