@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -55,11 +56,16 @@ public final class LiveCluster implements AutoCloseable {
     return new LiveCluster(root, count, changes, new MemoryBudget(LiveMember.MEMORY_BYTES), extensions);
   }
 
-  /// The first member campaigns at once, which saves the wait for an election timeout.
+  /// The members start in parallel, so that they ask each other during their starts. The first one then campaigns,
+  /// which saves the wait for an election timeout.
   private void startFounders(int count) throws Exception {
+    Map<String, List<String>> founders = founders(count);
+    List<FutureTask<LiveMember>> starts =
+        founders.keySet().stream().map(name -> new FutureTask<>(() -> start(name, founders, null))).toList();
+    starts.forEach(start -> Thread.ofPlatform().start(start));
     members.clear();
-    for (int i = 0; i < count; i++) {
-      members.add(start("m" + i, founders(count), null));
+    for (FutureTask<LiveMember> start : starts) {
+      members.add(start.get());
     }
     Await.until(
         "an election",
