@@ -154,7 +154,7 @@ public final class LiveMember implements AutoCloseable {
   /// A member syncs only in the long tier, or if its test brings a disk or failpoints. On a busy machine, a sync can
   /// take so long that a leader resigns.
   public static MemberConfig withoutSyncs(MemberConfig config) {
-    return config.withLog(log -> log.withWal(log.wal().withUnsafeNoSync(Tier.current() != Tier.LONG)));
+    return Tier.current() == Tier.LONG ? config : config.withLog(log -> log.withWal(log.wal().withUnsafeNoSync(true)));
   }
 
   /// The usual configuration with quick ticks.
