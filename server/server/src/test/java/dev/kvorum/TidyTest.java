@@ -31,11 +31,8 @@ class TidyTest {
   @Test
   void testsNeitherSleepNorHide() throws IOException {
     List<String> found = matching(sources("test"), "Thread\\." + "sleep|TimeUnit\\.\\w+\\.sleep|@" + "Disabled");
-    // the first gives the extension a disabled test as its input, and the others poll other processes
-    String junit = "libraries/junit/src/test/java/dev/kvorum/junit/";
-    String interop = "interop/src/test/java/dev/kvorum/interop/";
-    assertThat(found)
-        .isSubsetOf(junit + "LifecycleTest.java", interop + "recipes/Polling.java");
+    // it gives the extension a disabled test as its input
+    assertThat(found).containsExactly("libraries/junit/src/test/java/dev/kvorum/junit/LifecycleTest.java");
   }
 
   @Test
@@ -106,6 +103,7 @@ class TidyTest {
         }
       }
     }
+    assertThat(files).isNotEmpty();
     return files;
   }
 }
