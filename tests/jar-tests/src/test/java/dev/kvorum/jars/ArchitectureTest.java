@@ -77,8 +77,9 @@ class ArchitectureTest {
           Map.entry("bench", Set.of("api", "protos", "rig")),
           Map.entry("fuzz", Set.of("env", "api", "protos", "raft", "bolt", "wal", "state")));
 
-  /// What tests may use beside: our own bytes are held against the generated classes, and the client and its
-  /// tools against a server in their process. `server` has `env-linux` at run time, too, but must not name it.
+  /// The further modules that a module's tests may use. They compare our encodings with the generated classes, and
+  /// run the client and its tools against a server in their process. `server` also has `env-linux` at run time, but
+  /// its code must not name it.
   private static final Map<String, Set<String>> EDGES_OF_TESTS =
       Map.ofEntries(
           Map.entry("api", Set.of("protos")),

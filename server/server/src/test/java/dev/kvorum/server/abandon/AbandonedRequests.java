@@ -153,8 +153,10 @@ public abstract class AbandonedRequests {
             .invoke(
                 new ObjectName("com.sun.management:type=DiagnosticCommand"), "gcClassHistogram",
                 new Object[] {new String[0]}, new String[] {String[].class.getName()});
-    return histogram.toString().lines().filter(line -> line.contains("Call"))
-        .mapToLong(line -> sum(CALL_OBJECTS, line + " ")).sum();
+    return histogram.toString().lines()
+        .filter(line -> line.contains("Call")) // the pattern is slow on thousands of lines
+        .mapToLong(line -> sum(CALL_OBJECTS, line + "\n"))
+        .sum();
   }
 
   private static long sum(Pattern numbers, String text) {
