@@ -1,9 +1,9 @@
 package ctl
 
 import (
+	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"kvorum.dev/interop/harness"
 )
@@ -32,14 +32,12 @@ func TestAMirrorFollowsItsSource(t *testing.T) {
 
 func (x *target) awaitKey(t *testing.T, key, value string) {
 	t.Helper()
-	for deadline := time.Now().Add(commandTimeout); ; time.Sleep(20 * time.Millisecond) {
-		if o := x.run(ctl("get " + key + " --print-value-only")); strings.TrimSpace(o.Stdout) == value {
-			return
+	harness.Await(t, key+"="+value+" on "+x.name, func() error {
+		if o := x.run(ctl("get " + key + " --print-value-only")); strings.TrimSpace(o.Stdout) != value {
+			return fmt.Errorf("%+v", o)
 		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%s never showed %s=%s", x.name, key, value)
-		}
-	}
+		return nil
+	})
 }
 
 func TestTheMemoryThatDataTakes(t *testing.T) {

@@ -216,14 +216,13 @@ func (b *pairs) compare(title string, outcomes []harness.Outcome) {
 
 func (x *target) awaitOutput(t *testing.T, args []string, text string) {
 	t.Helper()
-	var last harness.Outcome
-	for deadline := time.Now().Add(commandTimeout); time.Now().Before(deadline); time.Sleep(20 * time.Millisecond) {
-		line := harness.Etcdctl(x.member.Endpoint(), args...)
-		if last = harness.Run(commandTimeout, "", nil, line...); strings.Contains(last.Stdout+last.Stderr, text) {
-			return
+	line := harness.Etcdctl(x.member.Endpoint(), args...)
+	harness.Await(t, fmt.Sprintf("%q from %v of %s", text, args, x.name), func() error {
+		if o := harness.Run(commandTimeout, "", nil, line...); !strings.Contains(o.Stdout+o.Stderr, text) {
+			return fmt.Errorf("%+v", o)
 		}
-	}
-	t.Fatalf("%v of %s never showed %q: %+v", args, x.name, text, last)
+		return nil
+	})
 }
 
 // writeFile puts a file into each target's $DIR.
