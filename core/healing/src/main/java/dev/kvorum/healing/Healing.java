@@ -1,5 +1,7 @@
 package dev.kvorum.healing;
 
+import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.EtcdException;
 import dev.kvorum.healing.compare.HashComparison;
 import dev.kvorum.healing.health.HealthReader;
 import dev.kvorum.healing.join.DeletionCheck;
@@ -26,6 +28,7 @@ import dev.kvorum.wal.SnapStore;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -90,8 +93,16 @@ public final class Healing implements Extension, ReadReplicas {
   }
 
   @Override
-  public void askIfReadReplica(long id, Consumer<Boolean> then) {
-    health.askIfReadReplica(id, then);
+  public void checkPromotion(long id, Consumer<@Nullable EtcdException> then) {
+    health.askForKind(
+        id,
+        kind ->
+            then.accept(
+                switch (kind) {
+                  case READ_REPLICA -> NOT_PROMOTED;
+                  case UNKNOWN -> isAutomatic ? EtcdException.of(EtcdError.LEARNER_NOT_READY) : null;
+                  case JOINING, PLAIN -> null;
+                }));
   }
 
   @Override

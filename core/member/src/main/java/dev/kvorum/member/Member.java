@@ -117,7 +117,7 @@ public final class Member {
     this.cluster =
         new ClusterService(
             world, config, own.raftLoop, readIndex, own.applyLoop, own.proposals, own.leaderCalls, context.links(),
-            state::membership, headers, context.meters(), this::askIfReadReplica);
+            state::membership, headers, context.meters(), this::checkPromotion);
     this.auth =
         new AuthService(
             readIndex, own.proposals, state::rights, context.credentials(),
@@ -167,13 +167,13 @@ public final class Member {
     }
   }
 
-  private void askIfReadReplica(long id, Consumer<Boolean> then) {
+  private void checkPromotion(long id, Consumer<@Nullable EtcdException> then) {
     ReadReplicas known =
         extensions().stream()
             .flatMap(each -> Stream.ofNullable(each instanceof ReadReplicas replicas ? replicas : null))
             .findFirst()
             .orElse(ReadReplicas.NONE);
-    known.askIfReadReplica(id, then);
+    known.checkPromotion(id, then);
   }
 
   // ---- Services ----

@@ -46,13 +46,13 @@ public record HealthReader(MemberView local) {
     local.refreshPeers(local.state().membership().others(local.memberId()), () -> then.accept(now()));
   }
 
-  /// A learner that does not answer counts as what it was when it last answered.
-  public void askIfReadReplica(long id, Consumer<Boolean> then) {
+  /// A learner that does not answer counts as what it was when it last answered. Any other ID counts as plain.
+  public void askForKind(long id, Consumer<LearnerKind> then) {
     ClusterMember member = local.state().membership().member(id);
     if (member == null || !member.isLearner()) {
-      then.accept(false);
+      then.accept(LearnerKind.PLAIN);
     } else {
-      local.refreshPeers(List.of(member), () -> then.accept(now().kindOf(member) == LearnerKind.READ_REPLICA));
+      local.refreshPeers(List.of(member), () -> then.accept(now().kindOf(member)));
     }
   }
 

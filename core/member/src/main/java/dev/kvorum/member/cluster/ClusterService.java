@@ -217,7 +217,7 @@ public final class ClusterService {
                 if (world.clock().nanos() - deadline > 0) {
                   reply.refuse(EtcdException.of(EtcdError.TIMEOUT_WAIT_APPLIED_INDEX));
                 } else {
-                  readReplicas.askIfReadReplica(id, isReplica -> promoteIfReady(id, isReplica, status, reply));
+                  readReplicas.checkPromotion(id, refusal -> promoteIfReady(id, refusal, status, reply));
                 }
               };
           applyLoop.whenApplied(
@@ -239,9 +239,10 @@ public final class ClusterService {
         });
   }
 
-  private void promoteIfReady(long id, boolean isReadReplica, Status status, Reply<List<ClusterMember>> reply) {
-    if (isReadReplica) {
-      reply.refuse(ReadReplicas.NOT_PROMOTED);
+  private void promoteIfReady(
+      long id, @Nullable EtcdException asReplica, Status status, Reply<List<ClusterMember>> reply) {
+    if (asReplica != null) {
+      reply.refuse(asReplica);
       return;
     }
     MembershipView members = membership.get();

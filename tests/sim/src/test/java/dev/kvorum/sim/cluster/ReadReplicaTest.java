@@ -5,6 +5,7 @@ import static dev.kvorum.sim.cluster.Stage.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.Encoded;
+import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.MemberPromoteRequest;
 import dev.kvorum.env.Bytes;
@@ -12,6 +13,7 @@ import dev.kvorum.member.cluster.ReadReplicas;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Reply;
+import dev.kvorum.sim.client.TransferClient;
 import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
@@ -58,6 +60,19 @@ class ReadReplicaTest {
     run.volume(replica).stopMachine();
     assertThat(promote(run.leader(), replica)).isEqualTo(ReadReplicas.NOT_PROMOTED);
     assertThat(run.voters()).hasSize(3);
+  }
+
+  @Test
+  void aLeaderThatCannotAskALearnerWhetherItIsAReplicaDoesNotPromoteIt() {
+    Node replica = join(1).getFirst();
+    Node leader = run.follower(0);
+    run.cluster.network().blockDials(leader.address());
+    restart(leader);
+    assertThat(run.stage.on(() -> new TransferClient(run.cluster, run.stage.random).insist(leader, 30 * SECOND)))
+        .isTrue();
+    run.stage.ask(replica, Request.Put.of(Bytes.utf8("k"), Bytes.utf8("the replica has caught up")));
+
+    assertThat(promote(leader, replica).error()).isEqualTo(EtcdError.LEARNER_NOT_READY);
   }
 
   @Test
