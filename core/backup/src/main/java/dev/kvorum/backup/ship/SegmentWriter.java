@@ -71,6 +71,7 @@ final class SegmentWriter {
       header.setSpanStartIndex(last.getSpanStartIndex()).setLineage(others.complete(last.getLineage()));
       retainFrom(ObjectName.parse(last.getRetainedFrom()));
     } catch (DamagedObjectException e) {
+      requireNoOtherWriter();
       retainFrom(snapshots.isEmpty() ? null : snapshots.getFirst());
       appendGap(log, String.valueOf(e.getMessage()));
     }
@@ -78,8 +79,17 @@ final class SegmentWriter {
     long neededAfter = snapshot == null ? Long.MAX_VALUE : Math.max(snapshot.index(), header.getSpanStartIndex());
     ObjectName broken = MissingSegments.findBrokenLink(history, tail(), neededAfter);
     if (broken != null) {
+      requireNoOtherWriter();
       header.setSpanStartIndex(broken.afterIndex());
       status.gapRecorded(history.pathOf(broken.sequence() - 1), "the object is missing");
+    }
+  }
+
+  /// A member that was paused may not know yet that another one leads. What that one's retention deletes is no gap.
+  private void requireNoOtherWriter() throws IOException {
+    ObjectName last = history.tail();
+    if (last != null && last.compareTo(tail()) > 0) {
+      throw new IOException("another member has continued the backup");
     }
   }
 

@@ -75,6 +75,12 @@ public final class SimBackup {
     return retention;
   }
 
+  /// See [RetentionJudge#delete].
+  void delete(StoreConnection by, List<String> paths, boolean hasFailed) {
+    retention.delete(paths, hasFailed);
+    connections.values().stream().filter(other -> other != by).forEach(StoreConnection::otherMemberDeletes);
+  }
+
   /// The names of the puts that have begun, and are neither complete nor discarded.
   public Set<String> uploads() {
     return uploads;
@@ -98,7 +104,7 @@ public final class SimBackup {
     if (status.bufferBytes() > plan.options().bufferBytesMax()) {
       cluster.found("backup buffer is bounded", node.name() + " holds " + status.bufferBytes() + " bytes");
     }
-    if (status.failures() <= Objects.requireNonNull(connections.get(node)).failures()) {
+    if (status.failures() <= Objects.requireNonNull(connections.get(node)).causesOfFailure()) {
       return;
     }
     if (node.isDiskSpoilt() || cluster.ledger().isDamaged(node.id()) || member.damage().isFound()) {

@@ -24,6 +24,8 @@ final class StoreConnection implements ObjectStore {
   private final Scheduler scheduler;
   private final SplittableRandom random;
   private long failures;
+  private long overtakings;
+  private boolean isOvertaken;
   private boolean isClosed;
 
   StoreConnection(
@@ -35,15 +37,20 @@ final class StoreConnection implements ObjectStore {
     this.random = random;
   }
 
-  /// The number of calls that the simulator has made fail.
-  long failures() {
-    return failures;
+  /// The calls that the simulator has made fail, and the rounds during which another member has deleted objects.
+  long causesOfFailure() {
+    return failures + overtakings;
+  }
+
+  void otherMemberDeletes() {
+    isOvertaken = true;
   }
 
   @Override
   public List<Item> list(String directory) throws IOException {
     if (directory.isEmpty()) {
       observer.listing();
+      isOvertaken = false;
     }
     transmit("list " + directory);
     List<Item> items = backup.store().list(directory);
@@ -90,9 +97,9 @@ final class StoreConnection implements ObjectStore {
   @Override
   public void delete(List<String> names) throws IOException {
     transmit("delete " + names.size());
-    backup.retention().delete(names.stream().filter(name -> random.nextBoolean()).toList(), failures > 0);
+    backup.delete(this, names.stream().filter(name -> random.nextBoolean()).toList(), failures > 0);
     transmit("delete the rest");
-    backup.retention().delete(names, failures > 0);
+    backup.delete(this, names, failures > 0);
   }
 
   @Override
@@ -113,6 +120,8 @@ final class StoreConnection implements ObjectStore {
     while (backup.faultOf(node) == StoreFault.HANG) {
       scheduler.sleep(HANG_STEP_NANOS);
     }
+    overtakings += isOvertaken ? 1 : 0;
+    isOvertaken = false;
     StoreFault fault = backup.faultOf(node);
     boolean isLost = fault == StoreFault.LOSS && random.nextInt(4) == 0;
     failIf(isClosed || isLost || fault == StoreFault.OUTAGE, "the store does not answer");

@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The retention on a store that is full, or that damages snapshots.
 class BackupRetentionTest {
@@ -38,6 +40,27 @@ class BackupRetentionTest {
 
     Workspace workspace = new Workspace(Databases.disk(), Path.of("/db"), Runnable::run, Workspace.Listener.NONE);
     assertThat(Verification.run(Catalog.read(run.history), workspace).problems()).isEmpty();
+    assertThat(run.examine().problems()).isEmpty();
+  }
+
+  /// The pause begins at one of the calls with which a new leader reads the store.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+  void aPausedLeaderDoesNotTakeTheDeletionsOfItsSuccessorForAGap(int secondsUntilPause) {
+    BackupStage run = stage(0);
+    Node paused = run.follower();
+    run.write(1);
+    run.backup.inject(StoreFault.SLOW, List.of(paused));
+    run.moveLeaderTo(paused);
+    run.stage.pass(secondsUntilPause * SECOND);
+
+    paused.host().pause(20 * SECOND);
+    for (int i = 0; i < 10; i++) {
+      run.stage.pass(3 * SECOND);
+      run.write(1);
+    }
+
+    assertThat(BackupStage.statusOf(paused).gaps()).isZero();
     assertThat(run.examine().problems()).isEmpty();
   }
 
