@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.assertj.core.api.SoftAssertions;
@@ -83,6 +82,7 @@ class AllocationTest {
     SoftAssertions bytes = new SoftAssertions();
     try (Client client = new Client(leader);
         Client watcher = new Client(leader)) {
+      bytesPerMember(() -> client.call("KV/Put", PUT)); // meanwhile, classes are loaded and the peers' streams open
       bytes.assertThat(bytesPerMember(() -> client.call("KV/Put", PUT))).as("put").isLessThan(put);
       bytes.assertThat(bytesPerMember(() -> client.call("KV/Txn", UPDATE))).as("update").isLessThan(update);
       bytes.assertThat(bytesPerMember(() -> client.call("KV/Range", GET))).as("get").isLessThan(get);
@@ -115,21 +115,18 @@ class AllocationTest {
     return THREADS.getTotalThreadAllocatedBytes() - THREADS.getCurrentThreadAllocatedBytes();
   }
 
-  /// Starts a cluster, and returns its leader.
+  /// Starts a cluster, and returns its leader. With the usual timers, a busy machine has a heartbeat in most samples.
   private EtcdServer start(int members) throws Exception {
     List<String> urls = IntStream.range(0, members).mapToObj(i -> "http://127.0.0.1:" + Ports.reserve()).toList();
     String cluster = IntStream.range(0, members).mapToObj(i -> i + "=" + urls.get(i)).collect(Collectors.joining(","));
     for (int i = 0; i < members; i++) {
       String[] flags = {
         "--name=" + i, "--listen-peer-urls=" + urls.get(i), "--initial-advertise-peer-urls=" + urls.get(i),
-        "--initial-cluster=" + cluster, "--unsafe-no-fsync"
+        "--initial-cluster=" + cluster, "--unsafe-no-fsync", "--heartbeat-interval=1000", "--election-timeout=10000"
       };
       servers.add(EtcdServer.start(TestServer.config(directory.resolve("m" + i), flags), (what, cause) -> {}));
     }
-    for (EtcdServer server : servers) {
-      server.whenReady().get(30, TimeUnit.SECONDS);
-      server.serveClients();
-    }
+    TestServer.serveAll(servers);
     return servers.stream().filter(server -> server.member().isLeader()).findAny().orElse(servers.getFirst());
   }
 
