@@ -13,6 +13,7 @@ import dev.kvorum.sim.backup.StoreFault;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,7 +55,7 @@ class BackupRetentionTest {
     run.moveLeaderTo(paused);
     run.stage.pass(secondsUntilPause * SECOND);
 
-    paused.host().pause(20 * SECOND);
+    Objects.requireNonNull(paused.host()).pause(20 * SECOND);
     for (int i = 0; i < 10; i++) {
       run.stage.pass(3 * SECOND);
       run.write(1);
