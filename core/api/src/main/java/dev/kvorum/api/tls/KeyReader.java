@@ -30,6 +30,9 @@ public final class KeyReader {
   /// And the point that is its public half.
   static final int POINT = 0xa1;
 
+  /// A version and eight numbers.
+  private static final int RSA_FIELDS = 9;
+
   private KeyReader() {}
 
   /// @param blocks of a file; the first key counts
@@ -88,6 +91,9 @@ public final class KeyReader {
 
   private static PrivateKey keyOf(Der pkcs8) throws IOException, GeneralSecurityException {
     String algorithm = nameOf(pkcs8.part(1).part(0));
+    if (algorithm.startsWith("RSA") && Der.parse(pkcs8.part(2).content()).parts().size() > RSA_FIELDS) {
+      throw new IOException("an RSA key with more than two primes is not supported");
+    }
     PrivateKey key = KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8.encoded()));
     if (key instanceof RSAKey && !(key instanceof RSAPrivateCrtKey numbers && isConsistent(numbers))) {
       throw new IOException("the numbers of the RSA key do not fit each other");
@@ -103,7 +109,9 @@ public final class KeyReader {
         && key.getPrivateExponent().compareTo(key.getModulus()) < 0
         && isInverse(key.getPrimeExponentP(), key.getPublicExponent(), p.subtract(BigInteger.ONE))
         && isInverse(key.getPrimeExponentQ(), key.getPublicExponent(), q.subtract(BigInteger.ONE))
-        && isInverse(key.getCrtCoefficient(), q, p);
+        && isInverse(key.getCrtCoefficient(), q, p)
+        && key.getPrivateExponent().mod(p.subtract(BigInteger.ONE)).equals(key.getPrimeExponentP())
+        && key.getPrivateExponent().mod(q.subtract(BigInteger.ONE)).equals(key.getPrimeExponentQ());
   }
 
   private static boolean isInverse(BigInteger inverse, BigInteger number, BigInteger modulus) {

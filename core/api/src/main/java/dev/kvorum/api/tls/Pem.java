@@ -19,36 +19,40 @@ public record Pem(String label, boolean encrypted, byte[] content) {
   private static final String DASHES = "-----";
   private static final String BYTE_ORDER_MARK = new String(new char[] {0xef, 0xbb, 0xbf});
 
-  /// All blocks of a file. Text outside the blocks is ignored.
+  /// The intact blocks of a file. As in Go, damaged blocks and other text are ignored.
   ///
-  /// @throws IOException when a block is damaged or incomplete, as in a file that is being written
+  /// @throws IOException when the file has only damaged or incomplete blocks, for example while it is being written
   public static List<Pem> blocksOf(byte[] file) throws IOException {
-    return blocksOf(file, false);
-  }
-
-  /// The blocks of a file that are not damaged.
-  static List<Pem> intactBlocksOf(byte[] file) throws IOException {
     return blocksOf(file, true);
   }
 
+  /// @throws IOException when any block is damaged or incomplete
+  public static List<Pem> allBlocksOf(byte[] file) throws IOException {
+    return blocksOf(file, false);
+  }
+
   private static List<Pem> blocksOf(byte[] file, boolean skipsDamage) throws IOException {
-    String text = new String(file, StandardCharsets.ISO_8859_1);
+    String text = new String(file, StandardCharsets.ISO_8859_1).replace('\r', '\n');
     if (text.startsWith(BYTE_ORDER_MARK)) {
       text = text.substring(BYTE_ORDER_MARK.length());
     }
     List<Pem> blocks = new ArrayList<>();
-    Iterator<String> lines = text.lines().map(String::stripTrailing).iterator();
-    while (lines.hasNext()) {
+    IOException damage = null;
+    for (int from = 0, to; from < text.length(); from = to) {
+      int next = text.indexOf("\n" + BEGIN, from);
+      to = next < 0 ? text.length() : next + 1;
+      Iterator<String> lines = text.substring(from, to).lines().map(String::stripTrailing).iterator();
       String line = lines.next();
       if (line.startsWith(BEGIN) && line.endsWith(DASHES) && line.length() > BEGIN.length() + DASHES.length()) {
         try {
           blocks.add(block(line.substring(BEGIN.length(), line.length() - DASHES.length()), lines));
         } catch (IOException e) {
-          if (!skipsDamage) {
-            throw e;
-          }
+          damage = e;
         }
       }
+    }
+    if (damage != null && (blocks.isEmpty() || !skipsDamage)) {
+      throw damage;
     }
     return blocks;
   }

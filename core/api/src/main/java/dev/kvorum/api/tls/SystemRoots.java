@@ -71,7 +71,7 @@ final class SystemRoots {
 
   private static boolean addFile(Path file, List<byte[]> roots) {
     try {
-      for (Pem block : Pem.intactBlocksOf(PemFiles.read(file))) {
+      for (Pem block : Pem.blocksOf(PemFiles.read(file))) {
         if (block.label().equals(Pem.CERTIFICATE)) {
           roots.add(block.content());
         }

@@ -28,7 +28,7 @@ record RevokedSerials(Set<BigInteger> serials) {
   /// @param file one list in DER, or any number in PEM
   static RevokedSerials of(byte[] file) throws IOException {
     List<byte[]> lists = new ArrayList<>();
-    for (Pem block : Pem.blocksOf(file)) {
+    for (Pem block : Pem.allBlocksOf(file)) {
       if (block.label().equals("X509 CRL")) {
         lists.add(block.content());
       }

@@ -99,6 +99,29 @@ class IdentityTest {
     assertThatThrownBy(() -> read(certificate, damaged)).hasMessage("tls: private key does not match public key");
   }
 
+  @Test
+  void anRsaKeyIsRefusedIfAnyOfItsNumbersIsDamaged() throws Exception {
+    KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+    generator.initialize(1_024);
+    byte[] intact = unwrapped(generator.generateKeyPair());
+    for (int field = 1; field <= 8; field++) {
+      Der[] numbers = Der.parse(intact).parts().toArray(Der[]::new);
+      numbers[field] = Der.integer(numbers[field].number().flipBit(8));
+      byte[] file = Pem.encode("RSA PRIVATE KEY", Der.sequence(numbers).encoded());
+      assertThatThrownBy(() -> KeyReader.read(Pem.blocksOf(file))).hasMessageEndingWith("do not fit each other");
+    }
+  }
+
+  @Test
+  void aDamagedBlockBesideAnIntactOneIsSkipped() throws Exception {
+    String cut = certificate.substring(0, 200) + "\n";
+    String garbled = certificate.replaceFirst("MII", "???");
+    for (String damaged : new String[] {cut, garbled}) {
+      assertThat(read(certificate + damaged, key + damaged).chain()).hasSize(1);
+      assertThat(read(damaged + certificate, damaged + key).chain()).hasSize(1);
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({"0.5, has no end", "0.97, has no end"})
   void aFileThatIsHalfWrittenIsToldFromAWholeOne(double written, String complaint) {
