@@ -52,6 +52,7 @@ parse_memory() {
   amount=${KVORUM_MEMORY%[bB]}
   amount=${amount%i}
   number=${amount%[kKmMgG]}
+  number=${number#"${number%%[!0]*}"} # with a leading zero, the shell would read an octal number
   is_number "$number" || fail "KVORUM_MEMORY takes an amount such as 512m, 2g or 536870912, not $KVORUM_MEMORY"
   case $amount in
     *[kK]) memory_kib=$number ;;

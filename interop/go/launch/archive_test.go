@@ -150,6 +150,7 @@ func TestTheCacheServesEverySurrounding(t *testing.T) {
 		"TZ=Asia/Tokyo", "LC_ALL=POSIX", "LANG=de_DE.ISO-8859-1", "JAVA_TOOL_OPTIONS=-Dno=matter", "JDK_JAVA_OPTIONS=-Dno=matter",
 		"_JAVA_OPTIONS=-Dno=matter", "CLASSPATH=/nowhere", "JAVA_HOME=/nowhere", "TMPDIR=/nowhere",
 		"KVORUM_MEMORY=128m", "KVORUM_MEMORY=65g", "KVORUM_MEMORY=2000g", "KVORUM_MEMORY=512Mi", "KVORUM_MEMORY=1GB",
+		"KVORUM_MEMORY=0900m",
 	} {
 		t.Run(c, func(t *testing.T) {
 			o := harness.Run(patience, "", []string{c, mustUseCache}, "sh", "-c", `cd "$1" && exec "$2" --help`, "sh", dir, program)

@@ -124,7 +124,8 @@ final class LogSettings {
     try {
       fields = JsonReader.object(json);
     } catch (IOException e) {
-      throw new ValueException("improperly formatted log rotation config: not a JSON object");
+      String cause = String.valueOf(e.getMessage()).replaceFirst("^JSON: ", "");
+      throw new ValueException("improperly formatted log rotation config: " + cause);
     }
     return new LogRotation(
         number(fields, "maxsize"),
