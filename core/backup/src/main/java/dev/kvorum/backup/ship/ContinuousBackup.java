@@ -218,8 +218,9 @@ public final class ContinuousBackup implements Extension {
   }
 
   private void ship(@Nullable List<LogShipper.Tail> tails) {
-    if (!mayShip()) {
+    if (!mayShip() || mustList) { // another member may have led and shipped since the round began
       abortRound();
+      beginRound();
       return;
     }
     BufferedLog log = buffer.view(clock.wallMillis());

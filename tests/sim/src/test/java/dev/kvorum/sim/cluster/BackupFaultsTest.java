@@ -11,6 +11,7 @@ import dev.kvorum.backup.restore.Workspace;
 import dev.kvorum.sim.backup.StoreFault;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,25 @@ class BackupFaultsTest {
     run.await(() -> run.backup.uploads().isEmpty() == isStored);
     run.leader().kill();
     run.write(3);
+    run.assertOneHistory(0);
+  }
+
+  /// The store begins to hang at one of the calls with which a new leader lists it.
+  @ParameterizedTest
+  @ValueSource(ints = {1_000, 1_500, 2_000, 2_500, 3_000, 3_500, 4_000})
+  void aRoundThatBeganInAnEarlierLeadershipLeavesNoGap(int millisUntilHang) {
+    Node other = run.leader();
+    Node twice = run.follower();
+    run.backup.inject(StoreFault.SLOW, List.of(twice));
+    run.moveLeaderTo(twice);
+    run.stage.pass(millisUntilHang * SECOND / 1_000);
+    run.backup.inject(StoreFault.HANG, List.of(twice));
+    run.moveLeaderTo(other);
+    run.write(6);
+    run.stage.pass(5 * SECOND);
+
+    run.moveLeaderTo(twice);
+
     run.assertOneHistory(0);
   }
 
