@@ -107,8 +107,8 @@ public final class HealingJudge {
       case FOUNDED -> cluster.logs().founding();
       case SET_ASIDE -> recordSetAside(node);
       case DEFRAGMENTED -> {
-        if (cluster.configurations().newest().learners().contains(node.id())) {
-          return; // a learner is in no quorum, and a voter does not wait for one that may be a read replica
+        if (!cluster.configurations().newest().voters().contains(node.id())) {
+          return; // it is in no quorum, and a voter waits neither for a removed member nor for a possible read replica
         }
         if (defragmentationBegunNanos.getOrDefault(node, 0L) < defragmentationEndedNanos) {
           cluster.found("one at a time", node.name() + " has begun to defragment before another member had finished");
