@@ -6,9 +6,11 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -100,8 +102,12 @@ public final class Listener {
   /// Stops accepting, and returns when the address is released.
   public void stop() {
     refuse();
-    // a selector releases a closed socket only at its next select, which has happened when this task runs
-    socket.eventLoop().schedule(() -> {}, 1, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+    // A selector releases a closed socket only at its next select. That comes before a task that the loop itself has
+    // scheduled, but not always before one from another thread.
+    EventLoop loop = socket.eventLoop();
+    Future<?> afterSelect =
+        loop.submit(() -> loop.schedule(() -> {}, 0, TimeUnit.MILLISECONDS)).syncUninterruptibly().getNow();
+    afterSelect.awaitUninterruptibly();
   }
 
   private void accepted(Channel connection) {

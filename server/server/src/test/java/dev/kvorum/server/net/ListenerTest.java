@@ -11,8 +11,10 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -65,5 +67,30 @@ class ListenerTest {
         .hasRootCauseInstanceOf(BindException.class);
     first.stop();
     Listener.bind(first.address(), loops, Connections.unlimited()).stop();
+  }
+
+  @Test
+  void anAddressIsGivenBackWhileItsLoopIsTooBusyToSelect() throws Exception {
+    InetSocketAddress reserved = new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve());
+    Listener listener = Listener.bind(reserved, loops, Connections.unlimited());
+    loops.forEach(loop -> keepBusy(loop, 40));
+
+    listener.stop();
+
+    new ServerSocket(reserved.getPort(), 1, reserved.getAddress()).close();
+  }
+
+  /// Each task queues the next, so the loop runs other tasks between them, but does no I/O.
+  private static void keepBusy(Executor loop, int tasks) {
+    loop.execute(
+        () -> {
+          long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(5);
+          while (System.nanoTime() - end < 0) {
+            Thread.onSpinWait();
+          }
+          if (tasks > 1) {
+            keepBusy(loop, tasks - 1);
+          }
+        });
   }
 }
