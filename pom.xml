@@ -80,6 +80,7 @@
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <exempt>-</exempt>
+    <checks.active>false</checks.active>
     <junit.version>6.1.3</junit.version>
     <!-- the tags of dev.kvorum.testing.CiTier and LongTier; the profiles at the end include them -->
     <excludedGroups>ci,long</excludedGroups>
@@ -579,6 +580,9 @@
           <name>!maven.test.skip</name>
         </property>
       </activation>
+      <properties>
+        <checks.active>true</checks.active>
+      </properties>
       <dependencies>
         <dependency>
           <!-- Used by nothing. Maven compiles anew when the class path changes: so what was built without the checks is

@@ -50,6 +50,8 @@
           <execution>
             <id>default-compile</id>
             <configuration>
+              <!-- inside Maven's JVM, javac silently skips the check of the Javadoc -->
+              <fork>${checks.active}</fork>
               <compilerArgs combine.children="append">
                 <arg>-Xdoclint:all/protected,-missing</arg>
                 <arg>-Xdoclint/package:dev.kvorum.${api.package}</arg>
