@@ -107,11 +107,14 @@ public final class KeyReader {
     BigInteger q = key.getPrimeQ();
     return p.multiply(q).equals(key.getModulus())
         && key.getPrivateExponent().compareTo(key.getModulus()) < 0
-        && isInverse(key.getPrimeExponentP(), key.getPublicExponent(), p.subtract(BigInteger.ONE))
-        && isInverse(key.getPrimeExponentQ(), key.getPublicExponent(), q.subtract(BigInteger.ONE))
-        && isInverse(key.getCrtCoefficient(), q, p)
-        && key.getPrivateExponent().mod(p.subtract(BigInteger.ONE)).equals(key.getPrimeExponentP())
-        && key.getPrivateExponent().mod(q.subtract(BigInteger.ONE)).equals(key.getPrimeExponentQ());
+        && isExponentFor(p, key.getPrimeExponentP(), key)
+        && isExponentFor(q, key.getPrimeExponentQ(), key)
+        && isInverse(key.getCrtCoefficient(), q, p);
+  }
+
+  private static boolean isExponentFor(BigInteger prime, BigInteger exponent, RSAPrivateCrtKey key) {
+    BigInteger order = prime.subtract(BigInteger.ONE);
+    return isInverse(exponent, key.getPublicExponent(), order) && key.getPrivateExponent().mod(order).equals(exponent);
   }
 
   private static boolean isInverse(BigInteger inverse, BigInteger number, BigInteger modulus) {

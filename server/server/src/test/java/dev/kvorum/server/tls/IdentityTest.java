@@ -11,9 +11,12 @@ import dev.kvorum.api.tls.SubjectNames;
 import dev.kvorum.server.tls.TestAuthority.Issued;
 import dev.kvorum.testing.Tier;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,6 +41,12 @@ class IdentityTest {
     return Der.parse(pair.getPrivate().getEncoded()).parts().get(2).content();
   }
 
+  private static byte[] newRsaKey() throws Exception {
+    KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+    generator.initialize(1_024);
+    return unwrapped(generator.generateKeyPair());
+  }
+
   @Test
   void keysAreReadInEveryNotation() throws Exception {
     for (String algorithm : new String[] {"RSA", "EC", "Ed25519"}) {
@@ -58,7 +67,7 @@ class IdentityTest {
   @Test
   void aKeyInSec1BringsItsCurve() throws Exception {
     Der bare = Der.parse(unwrapped(issued.keys()));
-    Der curve = Der.of(0xa0, Der.oid("1.2.840.10045.3.1.7"));
+    Der curve = Der.of(KeyReader.CURVE, Der.oid("1.2.840.10045.3.1.7"));
     Der sec1 = Der.of(Der.SEQUENCE, bare.parts().get(0), bare.parts().get(1), curve);
     String file =
         text(Pem.encode("EC PARAMETERS", Der.oid("1.2.840.10045.3.1.7").encoded()))
@@ -91,7 +100,7 @@ class IdentityTest {
   @Test
   void aDamagedPrivateNumberBesideTheRightPublicKeyIsRefused() throws Exception {
     Der bare = Der.parse(unwrapped(issued.keys()));
-    Der curve = Der.of(0xa0, Der.oid("1.2.840.10045.3.1.7"));
+    Der curve = Der.of(KeyReader.CURVE, Der.oid("1.2.840.10045.3.1.7"));
     Der point = Der.of(0xa1, Der.parse(issued.keys().getPublic().getEncoded()).part(1));
     Der number = bare.part(1);
     number.content()[20] ^= 1;
@@ -101,15 +110,23 @@ class IdentityTest {
 
   @Test
   void anRsaKeyIsRefusedIfAnyOfItsNumbersIsDamaged() throws Exception {
-    KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-    generator.initialize(1_024);
-    byte[] intact = unwrapped(generator.generateKeyPair());
+    byte[] intact = newRsaKey();
     for (int field = 1; field <= 8; field++) {
       Der[] numbers = Der.parse(intact).parts().toArray(Der[]::new);
       numbers[field] = Der.integer(numbers[field].number().flipBit(8));
       byte[] file = Pem.encode("RSA PRIVATE KEY", Der.sequence(numbers).encoded());
       assertThatThrownBy(() -> KeyReader.read(Pem.blocksOf(file))).hasMessageEndingWith("do not fit each other");
     }
+  }
+
+  @Test
+  void anRsaKeyWithAThirdPrimeIsRefusedForThatReason() throws Exception {
+    List<Der> fields = new ArrayList<>(Der.parse(newRsaKey()).parts());
+    fields.set(0, Der.integer(BigInteger.ONE));
+    fields.add(Der.sequence(Der.sequence(fields.get(4), fields.get(6), fields.get(8))));
+    byte[] file = Pem.encode("RSA PRIVATE KEY", Der.sequence(fields.toArray(Der[]::new)).encoded());
+    assertThatThrownBy(() -> KeyReader.read(Pem.blocksOf(file)))
+        .hasMessageEndingWith("more than two primes is not supported");
   }
 
   @Test
