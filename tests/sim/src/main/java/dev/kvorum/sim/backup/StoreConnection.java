@@ -37,7 +37,8 @@ final class StoreConnection implements ObjectStore {
     this.random = random;
   }
 
-  /// The calls that the simulator has made fail, and the rounds during which another member has deleted objects.
+  /// The calls that the simulator has made fail, and those that may have missed an object which another member has
+  /// deleted since the previous call.
   long causesOfFailure() {
     return failures + overtakings;
   }

@@ -39,14 +39,14 @@ class BackupFaultsTest {
     Node other = run.leader();
     Node twice = run.follower();
     run.backup.inject(StoreFault.SLOW, List.of(twice));
-    run.moveLeaderTo(twice);
+    run.stage.moveLeaderTo(twice);
     run.stage.pass(millisUntilHang * SECOND / 1_000);
     run.backup.inject(StoreFault.HANG, List.of(twice));
-    run.moveLeaderTo(other);
+    run.stage.moveLeaderTo(other);
     run.write(6);
     run.stage.pass(5 * SECOND);
 
-    run.moveLeaderTo(twice);
+    run.stage.moveLeaderTo(twice);
 
     run.assertOneHistory(0);
   }

@@ -69,7 +69,7 @@ class BackupHistoryTest {
     BackupStage run = selfHealing();
     Node node = run.follower();
     run.replace(node);
-    run.moveLeaderTo(node);
+    run.stage.moveLeaderTo(node);
     run.write(3);
     run.assertOneHistory(0);
   }
@@ -83,7 +83,7 @@ class BackupHistoryTest {
     run.write(1);
     Node node = run.follower();
     run.replace(node);
-    run.moveLeaderTo(node);
+    run.stage.moveLeaderTo(node);
     run.assertOneHistory(1);
   }
 
@@ -213,13 +213,13 @@ class BackupHistoryTest {
     run.cluster.backUpTo(each -> run.backup.connect(each, hasKey ? BackupPlan.drawKey(random) : BackupKeys.NONE));
     node.kill();
     run.await(node::isReady);
-    run.moveLeaderTo(node);
+    run.stage.moveLeaderTo(node);
     run.stage.pass(SECOND);
     List<String> before = run.objects();
     run.write(3);
     run.await(() -> BackupStage.statusOf(node).failures() > 3);
     assertThat(run.store.objects()).containsOnlyKeys(before);
-    run.moveLeaderTo(run.follower());
+    run.stage.moveLeaderTo(run.follower());
     run.assertOneHistory(0);
   }
 }

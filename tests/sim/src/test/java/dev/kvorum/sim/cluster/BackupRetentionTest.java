@@ -52,7 +52,7 @@ class BackupRetentionTest {
     Node paused = run.follower();
     run.write(1);
     run.backup.inject(StoreFault.SLOW, List.of(paused));
-    run.moveLeaderTo(paused);
+    run.stage.moveLeaderTo(paused);
     run.stage.pass(secondsUntilPause * SECOND);
 
     Objects.requireNonNull(paused.host()).pause(20 * SECOND);

@@ -14,7 +14,6 @@ import dev.kvorum.sim.backup.BackupPlan;
 import dev.kvorum.sim.backup.MemoryStore;
 import dev.kvorum.sim.backup.SimBackup;
 import dev.kvorum.sim.backup.StoreFault;
-import dev.kvorum.sim.client.TransferClient;
 import dev.kvorum.sim.judge.Judges;
 import dev.kvorum.sim.model.Answer;
 import dev.kvorum.state.request.Request;
@@ -64,10 +63,6 @@ final class BackupStage {
 
   Node follower() {
     return cluster.nodes().stream().filter(node -> node != leader()).findFirst().orElseThrow();
-  }
-
-  void moveLeaderTo(Node node) {
-    assertThat(stage.on(() -> new TransferClient(cluster, stage.random.split()).insist(node, 30 * SECOND))).isTrue();
   }
 
   /// Waits until the machine is a ready voter under a new ID.

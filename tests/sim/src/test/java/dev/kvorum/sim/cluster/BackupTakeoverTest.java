@@ -27,7 +27,7 @@ class BackupTakeoverTest {
         run.backup.inject(StoreFault.values()[random.nextInt(StoreFault.values().length)], List.of(run.leader()));
         run.write(random.nextInt(1 << random.nextInt(6)));
         run.stage.pass(random.nextLong(SECOND));
-        run.moveLeaderTo(run.cluster.nodes().get(random.nextInt(3)));
+        run.stage.moveLeaderTo(run.cluster.nodes().get(random.nextInt(3)));
       }
       run.stage.ask(run.leader(), new Request.Compact(run.stage.memory.newestRevision(), true));
       assertThat(run.examine().problems()).isEmpty();
@@ -40,13 +40,13 @@ class BackupTakeoverTest {
     BackupStage run = new BackupStage(3);
     Node first = run.leader();
     Node second = run.follower();
-    run.moveLeaderTo(second);
+    run.stage.moveLeaderTo(second);
     run.stage.pass(3 * SECOND);
     run.backup.inject(StoreFault.HANG, List.of(first, second));
 
-    run.moveLeaderTo(first);
+    run.stage.moveLeaderTo(first);
     run.write(1);
-    run.moveLeaderTo(second);
+    run.stage.moveLeaderTo(second);
     List<String> before = run.objects();
     run.backup.inject(StoreFault.NONE, List.of(first));
     run.stage.pass(3 * SECOND);

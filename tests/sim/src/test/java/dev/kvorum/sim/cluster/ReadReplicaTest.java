@@ -13,7 +13,6 @@ import dev.kvorum.member.cluster.ReadReplicas;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Reply;
-import dev.kvorum.sim.client.TransferClient;
 import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
@@ -68,8 +67,7 @@ class ReadReplicaTest {
     Node leader = run.follower(0);
     run.cluster.network().blockDials(leader.address());
     restart(leader);
-    assertThat(run.stage.on(() -> new TransferClient(run.cluster, run.stage.random).insist(leader, 30 * SECOND)))
-        .isTrue();
+    run.stage.moveLeaderTo(leader);
     run.stage.ask(replica, Request.Put.of(Bytes.utf8("k"), Bytes.utf8("the replica has caught up")));
 
     assertThat(promote(leader, replica).error()).isEqualTo(EtcdError.LEARNER_NOT_READY);

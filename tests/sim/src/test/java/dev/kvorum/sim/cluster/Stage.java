@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.sim.client.KvClient;
 import dev.kvorum.sim.client.Memory;
 import dev.kvorum.sim.client.Requests;
+import dev.kvorum.sim.client.TransferClient;
 import dev.kvorum.sim.model.Answer;
 import dev.kvorum.sim.world.Scheduler;
 import dev.kvorum.sim.world.Trace;
@@ -50,6 +51,10 @@ final class Stage {
 
   Answer ask(Node node, Request request) {
     return on(() -> client.insist(request, node, 60 * SECOND));
+  }
+
+  void moveLeaderTo(Node node) {
+    assertThat(on(() -> new TransferClient(cluster, random.split()).insist(node, 30 * SECOND))).isTrue();
   }
 
   static boolean leads(Node node) {
