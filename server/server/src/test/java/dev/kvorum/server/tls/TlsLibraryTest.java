@@ -70,8 +70,8 @@ class TlsLibraryTest {
     return new Tls(certificate.toString(), key.toString(), "", "", trusted, "", true, false, List.of(), List.of());
   }
 
-  /// Connects one member to another, and returns the client's engine.
-  private SSLEngine connect(Issued server, Issued client, String versionMax, String... suites) throws Exception {
+  /// Connects one member to another, and returns the client's connection, which the server may have closed already.
+  private Channel connect(Issued server, Issued client, String versionMax, String... suites) throws Exception {
     Tls ofServer = files("server", server);
     Tls ofClient = files("client", client);
     Protocols protocols =
@@ -87,7 +87,7 @@ class TlsLibraryTest {
     new ClientTls(TlsFiles.read(ofClient), ClientRules.of(ofClient), contexts, "", handshakes)
         .secure(connection, "etcd1")
         .get(20, TimeUnit.SECONDS);
-    return connection.pipeline().get(SslHandler.class).engine();
+    return connection;
   }
 
   private final class Failures extends ChannelInboundHandlerAdapter {
@@ -117,7 +117,8 @@ class TlsLibraryTest {
     assertIsSecured(connect(both, both, "", "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"), "TLSv1.3");
   }
 
-  private void assertIsSecured(SSLEngine client, String version) throws Exception {
+  private void assertIsSecured(Channel connection, String version) throws Exception {
+    SSLEngine client = connection.pipeline().get(SslHandler.class).engine();
     for (SSLEngine engine : List.of(client, accepted.get(20, TimeUnit.SECONDS))) {
       assertThat(engine instanceof OpenSslEngine).as("is native").isEqualTo(ProcessTls.isNative());
       assertThat(engine.getSession().getProtocol()).isEqualTo(version);
