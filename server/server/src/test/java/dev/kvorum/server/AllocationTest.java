@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Bounds the bytes that a member allocates for a request with a value of 256 bytes.
 ///
-/// Requests go one at a time, so none shares a Raft turn, a WAL write or a flush. The bounds are about a quarter above
+/// Requests go one at a time, so none shares a Raft turn, a WAL write or a flush. The bounds are a little above
 /// what is measured without escape analysis.
 class AllocationTest {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -96,8 +96,7 @@ class AllocationTest {
     bytes.assertAll();
   }
 
-  /// The median of many short samples: warming up, timers and backend commits add to few of them, even on a slow
-  /// machine.
+  /// The median of many short samples: warming up and timers add to few of them, even on a slow machine.
   private long bytesPerMember(Callable<Boolean> request) throws Exception {
     long[] samples = new long[SAMPLES];
     for (int sample = 0; sample < SAMPLES; sample++) {
@@ -115,14 +114,16 @@ class AllocationTest {
     return THREADS.getTotalThreadAllocatedBytes() - THREADS.getCurrentThreadAllocatedBytes();
   }
 
-  /// Starts a cluster, and returns its leader. With the usual timers, a busy machine has a heartbeat in most samples.
+  /// Starts a cluster, and returns its leader. With the usual timers, a busy machine has a heartbeat or a backend
+  /// commit in most samples.
   private EtcdServer start(int members) throws Exception {
     List<String> urls = IntStream.range(0, members).mapToObj(i -> "http://127.0.0.1:" + Ports.reserve()).toList();
     String cluster = IntStream.range(0, members).mapToObj(i -> i + "=" + urls.get(i)).collect(Collectors.joining(","));
     for (int i = 0; i < members; i++) {
       String[] flags = {
         "--name=" + i, "--listen-peer-urls=" + urls.get(i), "--initial-advertise-peer-urls=" + urls.get(i),
-        "--initial-cluster=" + cluster, "--unsafe-no-fsync", "--heartbeat-interval=1000", "--election-timeout=10000"
+        "--initial-cluster=" + cluster, "--unsafe-no-fsync", "--heartbeat-interval=1000", "--election-timeout=10000",
+        "--backend-batch-interval=1h"
       };
       servers.add(EtcdServer.start(TestServer.config(directory.resolve("m" + i), flags), (what, cause) -> {}));
     }
