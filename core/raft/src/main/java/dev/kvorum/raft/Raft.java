@@ -45,6 +45,10 @@ final class Raft {
   /// On a leader, the election timeouts in a row that have ended without the answers of a quorum.
   private int timeoutsWithoutQuorum;
 
+  /// On a candidate, the longest grace of its election. It writes nothing more, and so cannot tell that the disks are
+  /// still slow.
+  private int voteGraceTicks;
+
   private final ArrayList<Message> messages = new ArrayList<>();
   private final ArrayList<Message> messagesAfterAppend = new ArrayList<>();
   private ArrayList<ReadState> readStates = new ArrayList<>();
@@ -201,6 +205,7 @@ final class Raft {
     electionElapsed = 0;
     heartbeatElapsed = 0;
     timeoutsWithoutQuorum = 0;
+    voteGraceTicks = 0;
     electionTimeout = config.electionTicks() + random.nextInt(config.electionTicks());
     tracker.resetVotes();
     tracker.reset(id, log.lastIndex());
@@ -226,8 +231,8 @@ final class Raft {
       tickLeader(graceTicks);
     } else {
       electionElapsed++;
-      int timeout = electionTimeout + (state == RaftState.CANDIDATE ? graceTicks : 0);
-      if (electionElapsed >= timeout && isPromotable()) {
+      voteGraceTicks = state == RaftState.CANDIDATE ? Math.max(voteGraceTicks, graceTicks) : 0;
+      if (electionElapsed >= electionTimeout + voteGraceTicks && isPromotable()) {
         electionElapsed = 0;
         elections.onHup();
       }

@@ -68,8 +68,9 @@ public final class RawNode {
     raft.tick(0);
   }
 
-  /// Like [#tick()], but a candidate waits `graceTicks` longer for votes. So does a leader for its quorum, in whole
-  /// election timeouts. A transfer gets twice as much, because its target must catch up and then campaign.
+  /// Like [#tick()], but a candidate waits longer for votes, by the largest `graceTicks` of its election. A leader
+  /// waits longer for its quorum, in whole election timeouts. A transfer gets twice as much, because its target must
+  /// catch up and then campaign.
   public void tick(int graceTicks) {
     raft.tick(graceTicks);
   }

@@ -441,6 +441,20 @@ class ElectionRulesTest {
     assertThat(solo.node.state()).isEqualTo(RaftState.CANDIDATE);
   }
 
+  /// The user forgets its own slow sync, but a voter's may still be running.
+  @Test
+  void aCandidateKeepsItsLongestGraceForOneElection() {
+    Solo solo = in(RaftState.CANDIDATE);
+    long term = solo.node.term();
+    Backdoor.forceElectionTimeout(solo.node, 10);
+
+    solo.node.tick(14);
+
+    assertThat(solo.tick(22).node.term()).isEqualTo(term);
+    assertThat(solo.tick(1).node.term()).isEqualTo(term + 1);
+    assertThat(solo.tick(19).node.term()).isEqualTo(term + 2);
+  }
+
   /// etcd raft: a learner does not campaign, not even when told to.
   @Test
   void learnersDoNotCampaign() {
