@@ -45,9 +45,11 @@ final class Raft {
   /// On a leader, the election timeouts in a row that have ended without the answers of a quorum.
   private int timeoutsWithoutQuorum;
 
-  /// On a candidate, the longest grace of its election. It writes nothing more, and so cannot tell that the disks are
-  /// still slow.
-  private int voteGraceTicks;
+  /// Whether this node has voted, for itself or another, and waits for the result.
+  private boolean awaitsResult;
+
+  /// The longest grace of that wait. The node writes nothing more, and so cannot tell that the disks are still slow.
+  private int resultGraceTicks;
 
   private final ArrayList<Message> messages = new ArrayList<>();
   private final ArrayList<Message> messagesAfterAppend = new ArrayList<>();
@@ -113,6 +115,7 @@ final class Raft {
   }
 
   void voteFor(long candidate) {
+    awaitsResult = lead == 0;
     electionElapsed = 0;
     vote = candidate;
   }
@@ -166,7 +169,7 @@ final class Raft {
   void becomeCandidate() {
     Invariant.check(state != RaftState.LEADER, "invalid transition [leader -> candidate]");
     reset(term + 1);
-    vote = id;
+    voteFor(id);
     state = RaftState.CANDIDATE;
     info(() -> hex(id) + " became candidate at term " + term);
   }
@@ -175,6 +178,7 @@ final class Raft {
   void becomePreCandidate() {
     Invariant.check(state != RaftState.LEADER, "invalid transition [leader -> pre-candidate]");
     tracker.resetVotes();
+    endWaitForResult();
     lead = 0;
     state = RaftState.PRE_CANDIDATE;
     info(() -> hex(id) + " became pre-candidate at term " + term);
@@ -205,7 +209,7 @@ final class Raft {
     electionElapsed = 0;
     heartbeatElapsed = 0;
     timeoutsWithoutQuorum = 0;
-    voteGraceTicks = 0;
+    endWaitForResult();
     electionTimeout = config.electionTicks() + random.nextInt(config.electionTicks());
     tracker.resetVotes();
     tracker.reset(id, log.lastIndex());
@@ -218,6 +222,16 @@ final class Raft {
   void followLeader(long from) {
     electionElapsed = 0;
     lead = from;
+    endWaitForResult();
+  }
+
+  private void endWaitForResult() {
+    awaitsResult = false;
+    resultGraceTicks = 0;
+  }
+
+  boolean awaitsSlowElection() {
+    return resultGraceTicks > 0;
   }
 
   void forgetLeader() {
@@ -231,8 +245,8 @@ final class Raft {
       tickLeader(graceTicks);
     } else {
       electionElapsed++;
-      voteGraceTicks = state == RaftState.CANDIDATE ? Math.max(voteGraceTicks, graceTicks) : 0;
-      if (electionElapsed >= electionTimeout + voteGraceTicks && isPromotable()) {
+      resultGraceTicks = awaitsResult ? Math.max(resultGraceTicks, graceTicks) : 0;
+      if (electionElapsed >= electionTimeout + resultGraceTicks && isPromotable()) {
         electionElapsed = 0;
         elections.onHup();
       }

@@ -68,11 +68,16 @@ public final class RawNode {
     raft.tick(0);
   }
 
-  /// Like [#tick()], but a candidate waits longer for votes, by the largest `graceTicks` of its election. A leader
-  /// waits longer for its quorum, in whole election timeouts. A transfer gets twice as much, because its target must
-  /// catch up and then campaign.
+  /// Like [#tick()], but a candidate and its voters wait longer for the result, by the largest `graceTicks` of the
+  /// election. A leader waits longer for its quorum, in whole election timeouts. A transfer gets twice as much, because
+  /// its target must catch up and then campaign.
   public void tick(int graceTicks) {
     raft.tick(graceTicks);
+  }
+
+  /// Whether this node has voted, and waits for the result with a grace of [#tick(int)].
+  public boolean awaitsSlowElection() {
+    return raft.awaitsSlowElection();
   }
 
   /// Starts an election now.

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Raft paper §5.1, §5.2 and §5.4.1, sentence by sentence.
 class ElectionRulesTest {
@@ -442,9 +443,10 @@ class ElectionRulesTest {
   }
 
   /// The user forgets its own slow sync, but a voter's may still be running.
-  @Test
-  void aCandidateKeepsItsLongestGraceForOneElection() {
-    Solo solo = in(RaftState.CANDIDATE);
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCandidateAndItsVotersKeepTheirLongestGraceForOneElection(boolean isCandidate) {
+    Solo solo = isCandidate ? in(RaftState.CANDIDATE) : Solo.among(3).take(new Vote(1, 2, 1, 0, 0, Bytes.EMPTY));
     long term = solo.node.term();
     Backdoor.forceElectionTimeout(solo.node, 10);
 
@@ -453,6 +455,17 @@ class ElectionRulesTest {
     assertThat(solo.tick(22).node.term()).isEqualTo(term);
     assertThat(solo.tick(1).node.term()).isEqualTo(term + 1);
     assertThat(solo.tick(19).node.term()).isEqualTo(term + 2);
+  }
+
+  @Test
+  void aVotersGraceEndsWhenItHearsFromTheWinner() {
+    Solo solo = Solo.among(3).take(new Vote(1, 2, 1, 0, 0, Bytes.EMPTY));
+    Backdoor.forceElectionTimeout(solo.node, 10);
+    solo.node.tick(14);
+
+    solo.take(new Heartbeat(1, 2, 1, 0, Bytes.EMPTY)).node.tick(14);
+
+    assertThat(solo.tick(9).node.state()).isEqualTo(RaftState.CANDIDATE);
   }
 
   /// etcd raft: a learner does not campaign, not even when told to.

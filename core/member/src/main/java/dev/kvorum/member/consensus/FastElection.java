@@ -125,7 +125,7 @@ final class FastElection {
               if (node.lead() != 0 || triesLeft == 0) {
                 return;
               }
-              if (stalls.isSyncing()) { // it may be the sync of a vote
+              if (stalls.isSyncing() || node.awaitsSlowElection()) { // this member or another may be syncing a vote
                 standIn(againNanos, againNanos, triesLeft);
                 return;
               }
