@@ -245,7 +245,9 @@ final class Raft {
       tickLeader(graceTicks);
     } else {
       electionElapsed++;
-      resultGraceTicks = awaitsResult ? Math.max(resultGraceTicks, graceTicks) : 0;
+      if (awaitsResult) {
+        resultGraceTicks = Math.max(resultGraceTicks, graceTicks);
+      }
       if (electionElapsed >= electionTimeout + resultGraceTicks && isPromotable()) {
         electionElapsed = 0;
         elections.onHup();

@@ -351,7 +351,7 @@ public final class Simulation {
       }
     }
     if (scenario.reconfigures()) { // the puts have committed any change that was still in the log
-      waitFor("members come and go", PROGRESS_NANOS, this::allAreUp);
+      waitFor("the last change of members takes effect", PROGRESS_NANOS, this::allAreUp);
     }
     preferredMemberLeads(core);
     if (scenario.preVote() && (random.nextInt(CUTS_ONE_IN) == 0 || core.stream().anyMatch(Node::isReadReplica))) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.sim.client.KvClient;
-import dev.kvorum.sim.client.TransferClient;
 import dev.kvorum.sim.model.Answer;
 import dev.kvorum.state.request.Request;
 import java.util.Objects;
@@ -25,7 +24,6 @@ class CheckpointTest {
   private void play(boolean leaseCheckpoint, boolean isPlanned) {
     stage = new Stage(1, Scenarios.quiet(leaseCheckpoint));
     Cluster cluster = stage.cluster;
-    TransferClient transfers = new TransferClient(cluster, stage.random.split());
     cluster.heal(cluster.nodes());
     ask(new Request.LeaseGrant(400, 7));
     ask(new Request.Put(KEY, KEY, 7, false, false, false));
@@ -38,7 +36,7 @@ class CheckpointTest {
       return;
     }
     Node heir = cluster.nodes().stream().filter(node -> node != cluster.leader()).findFirst().orElseThrow();
-    assertThat(stage.on(() -> transfers.insist(heir, 60 * SECOND))).isTrue();
+    stage.moveLeaderTo(heir);
   }
 
   private boolean isThere(int atSeconds) {
