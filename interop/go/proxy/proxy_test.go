@@ -48,11 +48,12 @@ func TestClientsAreServedThroughBoth(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			asked := time.Now()
 			alive, err := client.KeepAlive(ctx, lease.ID)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if renewed := <-alive; renewed == nil || renewed.TTL != 60 {
+			if renewed := <-alive; renewed == nil || !isRenewed(renewed.TTL, 60, asked) {
 				t.Fatalf("not renewed: %v", renewed)
 			}
 			if got := etcdctl(t, address, "put", "k1", "v1", fmt.Sprintf("--lease=%x", lease.ID)); got != "OK" {
@@ -87,7 +88,9 @@ func TestClientsAreServedThroughBoth(t *testing.T) {
 			watch = root.Watch(ctx, "secret")
 			lease = must(root.Grant(ctx, 60))
 			must(root.Put(ctx, "secret", "v", clientv3.WithLease(lease.ID)))
-			if event, renewed := <-watch, must(root.KeepAliveOnce(ctx, lease.ID)); len(event.Events) != 1 || renewed.TTL != 60 {
+			asked = time.Now()
+			event, renewed := <-watch, must(root.KeepAliveOnce(ctx, lease.ID))
+			if len(event.Events) != 1 || !isRenewed(renewed.TTL, 60, asked) {
 				t.Errorf("root has watched %v, and renewed %v", event, renewed)
 			}
 		})

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -36,6 +37,11 @@ func renewals(page, metric string) (count int) {
 	return count
 }
 
+// isRenewed allows for the time that the proxy has waited for a member, which it takes off the TTL of a response.
+func isRenewed(ttl, granted int64, asked time.Time) bool {
+	return ttl <= granted && ttl >= granted-int64(time.Since(asked).Round(time.Second).Seconds())
+}
+
 func TestClientsThatKeepOneLeaseAliveShareItsRenewals(t *testing.T) {
 	const holders = 50
 	m := harness.StartReference(t)
@@ -44,6 +50,7 @@ func TestClientsThatKeepOneLeaseAliveShareItsRenewals(t *testing.T) {
 	lease := must(client.Grant(ctx, 600))
 
 	m.Process().Signal(syscall.SIGSTOP) // so that all ask before the first is answered
+	frozen := time.Now()
 	var streams []pb.Lease_LeaseKeepAliveClient
 	for range holders {
 		stream := must(pb.NewLeaseClient(client.ActiveConnection()).LeaseKeepAlive(ctx))
@@ -58,7 +65,7 @@ func TestClientsThatKeepOneLeaseAliveShareItsRenewals(t *testing.T) {
 	m.Process().Signal(syscall.SIGCONT)
 
 	for _, stream := range streams {
-		if answer := must(stream.Recv()); answer.TTL != 600 {
+		if answer := must(stream.Recv()); !isRenewed(answer.TTL, 600, frozen) {
 			t.Errorf("renewed: %v", answer)
 		}
 	}
