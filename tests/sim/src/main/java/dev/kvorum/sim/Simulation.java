@@ -312,7 +312,7 @@ public final class Simulation {
       backupRun.examine(memory);
     }
     if (scenario.selfHeals() && cluster.finding() == null) {
-      selfHealing.end();
+      selfHealing.end(examiner);
     }
     cluster.admissionJudge().judgeLogs();
     return cluster.finding();

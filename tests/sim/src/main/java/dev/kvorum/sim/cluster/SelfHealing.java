@@ -4,6 +4,7 @@ import dev.kvorum.member.Member;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.sim.Excuse;
+import dev.kvorum.sim.client.KvClient;
 import dev.kvorum.sim.world.Scheduler;
 import java.util.HashMap;
 import java.util.List;
@@ -13,7 +14,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /// What a run adds for a self-healing cluster: the founding, growth, [DataFaults], the judge *healthy again*, and a
-/// [MajorityLoss] at the end. Some runs have [MemberChanges] or read replicas. The methods advance the simulated time.
+/// [MajorityLoss] or a [WrongLeader] at the end. Some runs have [MemberChanges] or read replicas. The methods advance
+/// the simulated time.
 public final class SelfHealing {
   private static final long SECOND = 1_000_000_000L;
   private static final long HEALTH_NANOS = 180 * SECOND;
@@ -199,9 +201,12 @@ public final class SelfHealing {
   }
 
   /// After act two.
-  public void end() {
+  public void end(KvClient client) {
     if (random.nextBoolean() && isHealthy()) {
       new MajorityLoss(cluster, random).play();
+    } else if (isHealthy()) {
+      new WrongLeader(cluster, random, client).play();
+      await("the cluster does not heal from a wrong leader", this::isHealthy);
     }
     cluster.nodes().forEach(cluster.healingJudge()::checkSetAside);
   }
