@@ -20,10 +20,11 @@ record WrongLeader(Cluster cluster, SplittableRandom random, KvClient client) {
   /// Ends with a healed network.
   void play() {
     Node leader = cluster.leader();
-    List<Node> followers = new ArrayList<>(cluster.voterMachines());
-    if (followers.size() != 3 || !followers.remove(leader) || cluster.scenario().snapshotCount() > WRITES_MAX) {
+    if (leader == null || cluster.voterMachines().size() != 3 || cluster.scenario().snapshotCount() > WRITES_MAX) {
       return;
     }
+    List<Node> followers = new ArrayList<>(cluster.voterMachines());
+    followers.remove(leader);
     isolate(followers.remove(random.nextInt(2)));
     writeUntilSnapshot(leader);
     if (new Volume(cluster, leader).changeCanaryAndChecksums()) {
