@@ -89,6 +89,8 @@
     <skipTests>false</skipTests>
     <!-- true leaves only the tests of interop, as skipITs leaves only the others -->
     <skipUnitTests>${skipTests}</skipUnitTests>
+    <!-- Failsafe does not read skipTests -->
+    <skipITs>${skipTests}</skipITs>
     <!-- C1 alone: short tests end before C2 has paid for its CPU time -->
     <test.jit.level>1</test.jit.level>
     <!-- set by checks/coverage -->
