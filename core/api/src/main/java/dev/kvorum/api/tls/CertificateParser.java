@@ -34,13 +34,21 @@ public final class CertificateParser extends CertificateFactorySpi {
 
   private static X509Certificate parse(byte[] der, CertificateFactory standard) throws CertificateException {
     try {
-      return (X509Certificate) standard.generateCertificate(new ByteArrayInputStream(der));
+      return parseWithJdk(new ByteArrayInputStream(der), standard);
     } catch (CertificateException refusal) {
       try {
         return NamelessCertificate.of(der, standard);
       } catch (IOException | CertificateException | IllegalArgumentException e) {
         throw refusal;
       }
+    }
+  }
+
+  static X509Certificate parseWithJdk(InputStream in, CertificateFactory standard) throws CertificateException {
+    try {
+      return (X509Certificate) standard.generateCertificate(in);
+    } catch (IndexOutOfBoundsException e) { // the JDK does not check the length of an EdDSA key
+      throw new CertificateException("malformed public key", e);
     }
   }
 
@@ -76,11 +84,11 @@ public final class CertificateParser extends CertificateFactorySpi {
   @Override
   public Certificate engineGenerateCertificate(InputStream in) throws CertificateException {
     if (!(in instanceof ByteArrayInputStream array)) {
-      return standard.generateCertificate(in);
+      return parseWithJdk(in, standard);
     }
     array.mark(0);
     try {
-      return standard.generateCertificate(array);
+      return parseWithJdk(array, standard);
     } catch (CertificateException refusal) {
       array.reset();
       return parse(array.readAllBytes(), standard);

@@ -60,7 +60,7 @@ final class NamelessCertificate extends X509Certificate {
     }
     Der signed = Der.of(Der.SEQUENCE, fields.toArray(Der[]::new));
     byte[] copy = Der.of(Der.SEQUENCE, signed, original.part(1), original.part(2)).encoded();
-    X509Certificate named = (X509Certificate) standard.generateCertificate(new ByteArrayInputStream(copy));
+    X509Certificate named = CertificateParser.parseWithJdk(new ByteArrayInputStream(copy), standard);
     return new NamelessCertificate(encoded, named);
   }
 
