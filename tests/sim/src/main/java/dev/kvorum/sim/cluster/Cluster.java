@@ -348,6 +348,12 @@ public final class Cluster {
     return members().stream().filter(node -> !node.isReadReplica()).toList();
   }
 
+  /// Cuts the links between `node` and all other members.
+  void isolate(Node node) {
+    List<Long> others = members().stream().map(Node::address).filter(at -> at != node.address()).toList();
+    network.partition(List.of(node.address()), others);
+  }
+
   /// The number of voters that a majority must be counted of: the present ones, or all machines once they have joined.
   int size() {
     return Math.max(voterMachines().size(), configurations.newest().voters().size());

@@ -234,8 +234,7 @@ public final class Trouble {
       return;
     }
     happened++;
-    List<Long> others = cluster.members().stream().map(Node::address).filter(at -> at != node.address()).toList();
-    cluster.network().partition(List.of(node.address()), others);
+    cluster.isolate(node);
     scheduler.after(
         nanos,
         () -> {

@@ -25,21 +25,16 @@ record WrongLeader(Cluster cluster, SplittableRandom random, KvClient client) {
     }
     List<Node> followers = new ArrayList<>(cluster.voterMachines());
     followers.remove(leader);
-    isolate(followers.remove(random.nextInt(2)));
+    cluster.isolate(followers.remove(random.nextInt(2)));
     writeUntilSnapshot(leader);
     if (new Volume(cluster, leader).changeCanaryAndChecksums()) {
       cluster.count("end: wrong leader");
       cluster.network().heal();
-      isolate(followers.getFirst());
+      cluster.isolate(followers.getFirst());
       leader.startAfter(0);
       pass(random.nextLong(20 * SECOND));
     }
     cluster.network().heal();
-  }
-
-  private void isolate(Node node) {
-    List<Long> others = cluster.members().stream().filter(other -> other != node).map(Node::address).toList();
-    cluster.network().partition(List.of(node.address()), others);
   }
 
   private void writeUntilSnapshot(Node leader) {
