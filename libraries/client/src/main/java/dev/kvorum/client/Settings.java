@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,23 @@ public record Settings(
     return as(Objects.requireNonNull(name, "name"), Objects.requireNonNull(password, "password"));
   }
 
+  /// Like [#user(String, String)], for a password that changes. Each login asks the supplier, which may block. If it
+  /// throws, or the cluster refuses the new password, the client uses the last password that was accepted.
+  public Settings user(String name, Supplier<String> password) {
+    Objects.requireNonNull(name, "name");
+    return user(() -> name, password);
+  }
+
+  /// The same for a rotation that also changes the user.
+  public Settings user(Supplier<String> name, Supplier<String> password) {
+    Objects.requireNonNull(name, "name");
+    Objects.requireNonNull(password, "password");
+    Supplier<Credentials.Password> source =
+        () -> new Credentials.Password(
+            Objects.requireNonNull(name.get(), "no user"), Objects.requireNonNull(password.get(), "no password"));
+    return new Settings(endpoints, tls, new Credentials.Supplied(source), patience, learnsMembers);
+  }
+
   /// The time limit of each request, including its retries. The default is 15 seconds.
   public Duration timeout() {
     return patience;
@@ -85,9 +103,15 @@ public record Settings(
   /// @throws IllegalArgumentException together with [#caCertificate] or [#clientCertificate]
   /// @throws IllegalStateException if the context is not initialized
   public Settings sslContext(SSLContext context) {
-    context.getSocketFactory(); // throws now, instead of at each connection
+    return sslContext(() -> context);
+  }
+
+  /// Like [#sslContext(SSLContext)], for certificates that change. The supplier is asked now, and for each connection.
+  /// If it throws later, the connection uses the last context.
+  public Settings sslContext(Supplier<SSLContext> contexts) {
     Tls before = tls == null ? Tls.USUAL : tls;
-    return encryptedBy(new Tls(before.authorities(), before.certificate(), before.key(), true, context));
+    return encryptedBy(
+        new Tls(before.authorities(), before.certificate(), before.key(), true, new LastValidContext(contexts)));
   }
 
   /// Reads the member list every minute, and also uses the advertised client URLs of all voting members.
@@ -95,7 +119,7 @@ public record Settings(
     return learningMembers();
   }
 
-  /// The same as [#user].
+  /// The same as [#user(String, String)].
   public Settings as(String user, String password) {
     return new Settings(endpoints, tls, new Credentials.Password(user, password), patience, learnsMembers);
   }

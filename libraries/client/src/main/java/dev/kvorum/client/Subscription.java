@@ -81,6 +81,9 @@ public final class Subscription implements AutoCloseable {
       reportedDisconnections = watch.disconnections();
       call(listener::onDisconnected);
     }
+    if (watch.takeSilence() && !isClosed) {
+      call(listener::onSilence);
+    }
     if (next == null || isClosed) {
       return false;
     }

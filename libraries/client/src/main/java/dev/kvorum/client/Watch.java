@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ public final class Watch implements AutoCloseable {
   private @Nullable Runnable observer;
   private boolean isConnected;
   private final AtomicLong disconnections = new AtomicLong();
+  private final AtomicBoolean hasSilence = new AtomicBoolean();
   private final Deque<Changes> waiting = new ArrayDeque<>();
   private long waitingBytes;
   private volatile @Nullable RequestException end;
@@ -146,6 +148,16 @@ public final class Watch implements AutoCloseable {
   /// For any thread.
   long disconnections() {
     return disconnections.get();
+  }
+
+  /// Whether the server has been silent since the last call. For any thread.
+  boolean takeSilence() {
+    return hasSilence.getAndSet(false);
+  }
+
+  void streamIsSilent() {
+    hasSilence.set(true);
+    wakeReader();
   }
 
   void streamEnded() {

@@ -12,6 +12,10 @@ public interface WatchListener {
   /// The watch has lost its server, and resumes by itself. This call comes before any change from the next server.
   default void onDisconnected() {}
 
+  /// The server has been silent for some seconds, although it was asked for a sign of progress. Changes may be late.
+  /// This call is repeated about once a second, and comes before the late changes.
+  default void onSilence() {}
+
   /// The watch has ended, and not by [Subscription#close]. This is the last call. The default logs a warning.
   ///
   /// @param reason a [CompactedException] if changes were missed

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// The periodic work for a client's watches. Guarded by the lock of [Watches].
 ///
 /// - It requests progress, so that a watch without events survives a compaction when it has to reconnect.
+/// - It tells the watches when these requests get no response.
 /// - It leaves a member that does not answer the creation of a watch, or that reports no progress although the cluster
 ///   has a newer revision. Behind a proxy that answers pings, nothing else shows that a member is frozen.
 /// - It detects that the cluster's revision has gone back. Only a linearizable read shows that, because a member can
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class WatchMonitor {
   private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int REVISION_CHECK_TICKS = 3;
+  /// One tick without a response is normal for a watch that starts at a future revision.
+  private static final int UNANSWERED_TICKS_MAX = 1;
   private static final int SILENT_TICKS_MIN = 3;
   private static final int SILENT_TICKS_MAX = 300;
 
@@ -25,6 +28,7 @@ final class WatchMonitor {
   private boolean isScheduled;
   private boolean isChecking;
   private int silentTicks;
+  private int unansweredTicks;
   private int ticksWithoutProgress;
   /// Doubles after each timeout, because a server can be silent while it reads history for a watch, and because on a
   /// slow link the answer can be behind large events.
@@ -56,6 +60,10 @@ final class WatchMonitor {
     if (stream == null) {
       return;
     }
+    unansweredTicks = stream.awaitsProgress() ? unansweredTicks + 1 : 0;
+    if (unansweredTicks > UNANSWERED_TICKS_MAX) {
+      watches.all().forEach(Watch::streamIsSilent);
+    }
     boolean isOverdue = stream.isCreating() || stream.awaitsProgress() && stream.revision() < clusterRevision;
     silentTicks = isOverdue ? silentTicks + 1 : 0;
     if (silentTicks > silentTicksAllowed) {
@@ -80,6 +88,7 @@ final class WatchMonitor {
   /// Notes an answer that `watch` has processed.
   void received(WatchStream stream, Watch watch, WatchAnswer answer) {
     silentTicks = 0;
+    unansweredTicks = 0;
     if (answer.isProgress() || !stream.keepsIds()) {
       silentTicksAllowed = SILENT_TICKS_MIN;
     }

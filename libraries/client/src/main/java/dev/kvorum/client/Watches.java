@@ -182,7 +182,7 @@ final class Watches implements AutoCloseable {
         refuse(Verdict.unreadable(e));
       } catch (InterruptedException e) {
         // only close() ends this thread; the watches resume on the next stream
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
         forgetAll(new NotDoneException(GrpcCode.INTERNAL, "watching has failed: " + e, e));
       }
       failures = scheduler.nanos() - begunNanos > Backoff.NANOS_MAX ? 0 : failures + 1;

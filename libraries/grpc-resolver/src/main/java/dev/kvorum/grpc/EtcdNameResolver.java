@@ -1,10 +1,10 @@
 package dev.kvorum.grpc;
 
 import dev.kvorum.client.Etcd;
+import dev.kvorum.recipes.InvalidValueException;
 import dev.kvorum.recipes.ServiceDiscovery;
 import io.grpc.NameResolver;
 import io.grpc.Status;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -13,15 +13,14 @@ import org.jspecify.annotations.Nullable;
 final class EtcdNameResolver extends NameResolver {
   static final System.Logger LOG = System.getLogger("dev.kvorum.grpc");
 
-  /// The pause after a failed first read. The channel's own backoff would grow to two minutes.
-  static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-
   private final Etcd etcd;
   private final ServiceTarget target;
   private final Args args;
   private final HostLookups.Dns dns;
   private final CompletableFuture<Void> shutdown = new CompletableFuture<>();
   private @Nullable AddressPublisher publisher;
+  /// Whether the service has been read. A later failure leaves its addresses in use.
+  private boolean hasInstances;
 
   EtcdNameResolver(Etcd etcd, ServiceTarget target, Args args, HostLookups.Dns dns) {
     this.etcd = etcd;
@@ -41,26 +40,19 @@ final class EtcdNameResolver extends NameResolver {
     publisher = addresses;
     if (etcd.isClosed()) {
       listener.onError(readFailure("the client is closed"));
-    } else {
-      etcd.scheduler().run(() -> open(listener, addresses));
-    }
-  }
-
-  /// Blocks for up to the client's timeout.
-  private void open(Listener2 listener, AddressPublisher addresses) {
-    if (shutdown.isDone()) {
       return;
     }
-    try {
-      ServiceDiscovery discovery = ServiceDiscovery.open(etcd, target.service());
-      shutdown.thenRun(discovery::close);
-      discovery.addListener(instances -> runInContext(() -> addresses.setInstances(instances)));
-    } catch (RuntimeException e) {
-      runInContext(() -> listener.onError(readFailure(String.valueOf(e.getMessage())).withCause(e)));
-      if (!etcd.isClosed()) {
-        etcd.scheduler().after(RETRY_DELAY.toNanos(), () -> open(listener, addresses));
+    ServiceDiscovery discovery = ServiceDiscovery.start(etcd, target.service());
+    shutdown.thenRun(discovery::close);
+    discovery.addListener(instances -> runInContext(() -> {
+      hasInstances = true;
+      addresses.setInstances(instances);
+    }));
+    discovery.onFailure(failure -> runInContext(() -> {
+      if (!hasInstances && !(failure instanceof InvalidValueException)) {
+        listener.onError(readFailure(String.valueOf(failure.getMessage())).withCause(failure));
       }
-    }
+    }));
   }
 
   /// Always `UNAVAILABLE`, because a caller would take etcd's own code for an answer of the service.

@@ -3,6 +3,7 @@ package dev.kvorum.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.client.Etcd;
+import dev.kvorum.client.Put;
 import dev.kvorum.junit.EtcdClock;
 import dev.kvorum.junit.EtcdCluster;
 import dev.kvorum.junit.EtcdMember;
@@ -239,6 +240,24 @@ class EtcdNameResolverTest {
     put("a", "127.0.0.1:2");
     clock.advance(Duration.ofSeconds(30));
     assertThat(updates()).containsExactly("a[/127.0.0.1:2]");
+  }
+
+  @Test
+  void anAddressOutlastsItsLeaseForSomeTimeAfterAnOutage(EtcdMember member) {
+    long lease = etcd.leases().grant(Duration.ofSeconds(5)).id();
+    etcd.keys().run(Put.of("orders/a", "{\"Addr\":\"127.0.0.1:1\"}").lease(lease));
+    start();
+    assertThat(updates()).hasSize(1);
+
+    member.kill();
+    clock.advance(Duration.ofSeconds(15));
+    member.restart();
+    clock.advance(Duration.ofSeconds(20));
+    assertThat(etcd.keys().get("orders/a")).isEmpty();
+    assertThat(updates()).isEmpty();
+
+    clock.advance(Duration.ofSeconds(20));
+    assertThat(updates()).containsExactly("UNAVAILABLE: the service orders has no instances");
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// The keys of a [LiveConfig] at one revision, by their names without the prefix.
@@ -17,21 +18,23 @@ import java.util.function.Function;
 public final class ConfigValues {
   private final String prefix;
   private final Snapshot snapshot;
+  private final Consumer<String> warnings;
 
-  ConfigValues(String prefix, Snapshot snapshot) {
+  ConfigValues(String prefix, Snapshot snapshot, Consumer<String> warnings) {
     this.prefix = prefix;
     this.snapshot = snapshot;
+    this.warnings = warnings;
   }
 
   public long revision() {
     return snapshot.revision();
   }
 
-  /// All names, in order, with their values. Here, bytes that are not UTF-8 become U+FFFD.
+  /// All names, in order, with their values. Here, text that is not UTF-8 is read as ISO 8859-1, with a warning.
   public Map<String, String> asMap() {
     Map<String, String> all = new LinkedHashMap<>();
     for (KeyValue entry : snapshot) {
-      all.put(entry.key().text().substring(prefix.length()), ValueSyntax.trim(entry.text()));
+      all.put(StoredText.name(prefix, entry, warnings), ValueSyntax.trim(StoredText.value(entry, warnings)));
     }
     return Collections.unmodifiableMap(all);
   }

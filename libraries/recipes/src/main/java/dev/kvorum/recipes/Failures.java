@@ -47,6 +47,10 @@ final class Failures {
     return present.values().stream().findFirst();
   }
 
+  synchronized Optional<Exception> of(Object source) {
+    return Optional.ofNullable(present.get(source));
+  }
+
   ListenerRegistration addListener(Consumer<? super Exception> listener) {
     return listeners.add(listener);
   }

@@ -68,7 +68,7 @@ final class Listeners<T> {
   private final class Entry {
     private final Consumer<? super T> listener;
     private final Queue<T> backlog = new ArrayDeque<>();
-    private final SerialTask delivery = new SerialTask(scheduler, this::deliver);
+    private final SerialTask delivery = new SerialTask(scheduler::run, this::deliver);
 
     Entry(Consumer<? super T> listener) {
       this.listener = listener;

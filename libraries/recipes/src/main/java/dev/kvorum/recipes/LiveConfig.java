@@ -3,6 +3,7 @@ package dev.kvorum.recipes;
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.KeyRange;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Change keys that belong together in one transaction.
-public final class LiveConfig<T> extends BackgroundRecipe {
+public final class LiveConfig<T> extends BackgroundRecipe implements Follower {
   private final Listeners<T> listeners = stateListeners();
   private final Function<ConfigValues, ? extends T> parser;
   private final String prefix;
@@ -71,10 +72,16 @@ public final class LiveConfig<T> extends BackgroundRecipe {
     return listeners.add(listener);
   }
 
+  @Override
+  public Optional<Exception> whyBehind() {
+    return follower.whyBehind();
+  }
+
   private void update(Snapshot snapshot) {
+    ConfigValues values = new ConfigValues(prefix, snapshot, log::warn);
     T next;
     try {
-      next = Objects.requireNonNull(parser.apply(new ConfigValues(prefix, snapshot)), "the parser has returned null");
+      next = Objects.requireNonNull(parser.apply(values), "the parser has returned null");
     } catch (Exception | AssertionError | StackOverflowError e) {
       InvalidValueException invalid =
           e instanceof InvalidValueException known ? known : new InvalidValueException(prefix, e.toString(), e);
@@ -93,7 +100,7 @@ public final class LiveConfig<T> extends BackgroundRecipe {
 
   @Override
   void stop() {
-    follower.closeWatch();
+    follower.closeWatches();
     listeners.close();
   }
 }

@@ -3,10 +3,12 @@ package dev.kvorum.recipes;
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.Lease;
 import dev.kvorum.client.RequestException;
+import dev.kvorum.client.Txn;
 import dev.kvorum.client.rpc.Deadline;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /// The lease of one lock request, registration or claim.
 ///
@@ -16,6 +18,7 @@ final class OwnedLease {
   static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
 
   private static final Duration REVOKE_WAIT = Duration.ofSeconds(2);
+  private static final Duration LAST_WRITE_WAIT = Duration.ofSeconds(1);
 
   private final Etcd etcd;
   private final Lease lease;
@@ -40,15 +43,24 @@ final class OwnedLease {
 
   /// Stops the renewals, and revokes the lease in the background.
   void end() {
+    endAfter(null);
+  }
+
+  private void endAfter(@Nullable Txn lastWrite) {
     lease.abandon();
     if (isEnded.compareAndSet(false, true)) {
-      etcd.scheduler().run(this::revoke);
+      etcd.scheduler().run(() -> revoke(lastWrite));
     }
   }
 
   /// Like [#end], and waits for the revocation, because the program may be about to exit. An outage ends the wait.
   void close() {
-    end();
+    closeAfter(null);
+  }
+
+  /// @param lastWrite is tried before the revocation
+  void closeAfter(@Nullable Txn lastWrite) {
+    endAfter(lastWrite);
     awaitCleanup(etcd, REVOKE_WAIT, revoked);
   }
 
@@ -68,8 +80,19 @@ final class OwnedLease {
     }
   }
 
-  private void revoke() {
+  private void tryWrite(Txn write) {
     try {
+      etcd.withTimeout(LAST_WRITE_WAIT).keys().run(write);
+    } catch (RequestException e) {
+      // the revocation matters more
+    }
+  }
+
+  private void revoke(@Nullable Txn lastWrite) {
+    try {
+      if (lastWrite != null) {
+        tryWrite(lastWrite);
+      }
       etcd.withTimeout(lease.ttl()).leases().revoke(lease.id());
     } catch (RequestException e) {
       // the lease has ended, or it expires

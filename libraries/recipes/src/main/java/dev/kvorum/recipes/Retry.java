@@ -1,6 +1,7 @@
 package dev.kvorum.recipes;
 
 import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.GrpcCode;
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.RequestException;
 import dev.kvorum.client.rpc.Backoff;
@@ -73,6 +74,10 @@ final class Retry {
       case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELED, UNKNOWN, INTERNAL, NOT_FOUND -> true;
       default -> failure.error() != null && TEMPORARY.contains(failure.error());
     };
+  }
+
+  static boolean isDenied(Throwable failure) {
+    return failure instanceof RequestException refusal && refusal.code() == GrpcCode.PERMISSION_DENIED;
   }
 
   static void requireOpen(Etcd etcd) {

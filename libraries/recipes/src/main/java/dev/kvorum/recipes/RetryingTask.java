@@ -2,13 +2,14 @@ package dev.kvorum.recipes;
 
 import dev.kvorum.client.Scheduler;
 import dev.kvorum.client.rpc.Backoff;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// A background task of a recipe that is repeated until it succeeds, or until the recipe or its client is closed.
 final class RetryingTask {
-  private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final BackgroundRecipe recipe;
   private final Runnable attempt;
@@ -20,10 +21,10 @@ final class RetryingTask {
   private @Nullable Exception unreported;
 
   /// @param attempt may block; calls [#succeeded] or throws
-  RetryingTask(BackgroundRecipe recipe, Runnable attempt) {
+  RetryingTask(BackgroundRecipe recipe, Executor executor, Runnable attempt) {
     this.recipe = recipe;
     this.attempt = attempt;
-    this.serial = new SerialTask(recipe.etcd.scheduler(), this::run);
+    this.serial = new SerialTask(executor, this::run);
   }
 
   /// Makes an attempt now, or after the present one.

@@ -1,23 +1,23 @@
 package dev.kvorum.recipes;
 
-import dev.kvorum.client.Scheduler;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Runs a task in the background, never twice at a time. All requests during one run lead to one more run. Thread-safe.
 final class SerialTask {
-  private final Scheduler scheduler;
+  private final Executor executor;
   private final Runnable task;
   private final AtomicLong requests = new AtomicLong();
 
   /// @param task may block
-  SerialTask(Scheduler scheduler, Runnable task) {
-    this.scheduler = scheduler;
+  SerialTask(Executor executor, Runnable task) {
+    this.executor = executor;
     this.task = task;
   }
 
   void request() {
     if (requests.getAndIncrement() == 0) {
-      scheduler.run(this::run);
+      executor.execute(this::run);
     }
   }
 
@@ -27,7 +27,7 @@ final class SerialTask {
       task.run();
     } finally {
       if (requests.addAndGet(-handled) > 0) {
-        scheduler.run(this::run);
+        executor.execute(this::run);
       }
     }
   }

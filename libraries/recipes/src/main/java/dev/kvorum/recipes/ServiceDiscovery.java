@@ -1,67 +1,82 @@
 package dev.kvorum.recipes;
 
-import dev.kvorum.client.Bytes;
 import dev.kvorum.client.Etcd;
-import dev.kvorum.client.Event;
 import dev.kvorum.client.KeyRange;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
-/// The registered instances of a service. Each list is a state that the store once had, and the last list stays during
-/// an outage. It does not guarantee that an instance is alive or reachable: a dead instance stays until its TTL ends.
+/// The registered instances of a service. The last list stays during an outage. It does not guarantee that an instance
+/// is alive or reachable: a dead instance stays until its TTL ends.
 ///
 /// ```java
 /// ServiceDiscovery orders = ServiceDiscovery.open(etcd, "services/orders");
 /// String address = orders.next().orElseThrow().address();
 /// ```
 ///
+/// Each list is a state that the store once had, except in the grace period after an outage or a restore. In that time,
+/// an instance stays although its lease has ended, so that it can register again. An instance that leaves on purpose
+/// goes at once.
+///
 /// It finds the instances of [ServiceRegistration] and of Go's `naming/endpoints`: all keys that begin with the name
 /// and a slash. A key with another kind of value is left out, and reported as an [InvalidValueException].
-public final class ServiceDiscovery extends BackgroundRecipe {
+public final class ServiceDiscovery extends BackgroundRecipe implements Follower {
+  private static final Duration DEFAULT_GRACE_PERIOD = Duration.ofSeconds(30);
+
+  /// Runs for each snapshot, and must not block.
+  interface Observer {
+    void onSnapshot(Snapshot snapshot, boolean hasChanged);
+  }
+
+  final InstanceIndex index;
+  final RangeFollower follower;
   private final Listeners<Snapshot> listeners = stateListeners();
-  private final String prefix;
-  private final RangeFollower follower;
+  private final GracePeriod gracePeriod;
+  private final Observer observer;
   /// Starts at random, so that new processes do not all call the same instance first.
   private final AtomicLong turn = new AtomicLong(etcd.scheduler().random().nextInt());
 
-  /// Guards itself and the writes of the next two fields.
-  private final Map<Bytes, ServiceInstance> byKey = new TreeMap<>();
-  private Snapshot applied = Snapshot.EMPTY;
-  /// Built on demand, so that a burst of registrations does not copy all instances for each of them.
-  private volatile @Nullable List<ServiceInstance> instances;
-
-  private ServiceDiscovery(Etcd etcd, String service) {
-    super(etcd, "discovery", service);
-    this.prefix = ServiceCodec.prefix(service);
-    this.follower = new RangeFollower(this, KeyRange.prefix(prefix), this::update);
+  ServiceDiscovery(Etcd etcd, String prefix, Duration grace, Observer observer) {
+    super(etcd, "discovery", prefix.substring(0, prefix.length() - 1));
+    this.observer = observer;
+    this.index = new InstanceIndex(prefix, failures, log);
+    this.gracePeriod = new GracePeriod(this, KeyRange.prefix(prefix), grace, this::update);
+    this.follower = new RangeFollower(this, KeyRange.prefix(prefix), gracePeriod);
   }
 
-  /// Returns when the present instances are known. There may be none.
+  /// Returns when the present instances are known. There may be none. The grace period is 30 seconds.
   ///
   /// @throws dev.kvorum.client.RequestException if the cluster refuses, or does not answer in time
   public static ServiceDiscovery open(Etcd etcd, String service) {
-    ServiceDiscovery discovery = new ServiceDiscovery(etcd, service);
+    return open(etcd, service, DEFAULT_GRACE_PERIOD);
+  }
+
+  /// @param gracePeriod zero for lists that the store has had
+  public static ServiceDiscovery open(Etcd etcd, String service, Duration gracePeriod) {
+    ServiceDiscovery discovery = create(etcd, service, gracePeriod);
     discovery.startOrClose(discovery.follower::load);
     return discovery;
   }
 
+  /// Like [#open(Etcd, String)], but returns at once. Until the first read, there is no instance, and no listener is
+  /// called.
+  public static ServiceDiscovery start(Etcd etcd, String service) {
+    ServiceDiscovery discovery = create(etcd, service, DEFAULT_GRACE_PERIOD);
+    discovery.startOrClose(discovery.follower::start);
+    return discovery;
+  }
+
+  private static ServiceDiscovery create(Etcd etcd, String service, Duration gracePeriod) {
+    return new ServiceDiscovery(etcd, ServiceCodec.prefix(service), gracePeriod, (snapshot, hasChanged) -> {});
+  }
+
   /// An immutable list in the order of the IDs. This makes no request.
   public List<ServiceInstance> instances() {
-    List<ServiceInstance> known = instances;
-    if (known == null) {
-      synchronized (byKey) {
-        known = List.copyOf(byKey.values());
-        instances = known;
-      }
-    }
-    return known;
+    return index.instancesIn("");
   }
 
   /// The instances in turn (round robin); empty if there is none.
@@ -83,30 +98,20 @@ public final class ServiceDiscovery extends BackgroundRecipe {
         });
   }
 
-  private void update(Snapshot snapshot) {
-    synchronized (byKey) {
-      snapshot.changesSince(applied).forEach(this::apply);
-      applied = snapshot;
-      instances = null;
-    }
-    listeners.publish(snapshot);
+  @Override
+  public Optional<Exception> whyBehind() {
+    return follower.whyBehind();
   }
 
-  private void apply(Event event) {
-    byKey.remove(event.key());
-    try {
-      if (event.kind() == Event.Kind.PUT) {
-        byKey.put(event.key(), ServiceCodec.decode(prefix, event.keyValue()));
-      }
-      failures.clear(event.key());
-    } catch (InvalidValueException e) {
-      failures.report(event.key(), e);
-    }
+  private void update(Snapshot snapshot) {
+    observer.onSnapshot(snapshot, index.update(snapshot));
+    listeners.publish(snapshot);
   }
 
   @Override
   void stop() {
-    follower.closeWatch();
+    follower.closeWatches();
+    gracePeriod.close();
     listeners.close();
   }
 }

@@ -30,9 +30,11 @@ import org.jspecify.annotations.Nullable;
 /// one still runs, it reports a failure, and registers again when the key is free. The user needs the rights to read
 /// and to write the key.
 public final class ServiceRegistration extends BackgroundRecipe {
+  private static final String ADVICE = "give each instance of a service its own ID";
+
   private final Bytes key;
   private final Duration ttl;
-  private final RetryingTask repair = new RetryingTask(this, this::repair);
+  private final RetryingTask repair = new RetryingTask(this, etcd.scheduler()::run, this::repair);
   private final RangeFollower follower;
   private final ServiceInstance instance;
   private volatile Bytes value;
@@ -89,7 +91,10 @@ public final class ServiceRegistration extends BackgroundRecipe {
   private void start() {
     OwnedLease first = new OwnedLease(etcd, ttl);
     lease = first;
-    etcd.keys().repeating().run(Put.of(key, value).lease(first.lease()));
+    KeyValue replaced = etcd.keys().repeating().run(Put.of(key, value).lease(first.lease()).withPrevious()).previous();
+    if (replaced != null && replaced.lease() != 0 && !addressIn(replaced).equals(instance.address())) {
+      log.warn("taking this ID over from " + addressIn(replaced) + ". If that instance still runs, " + ADVICE);
+    }
     follower.load();
     first.lease().onChange(hold -> repair.request());
   }
@@ -100,7 +105,9 @@ public final class ServiceRegistration extends BackgroundRecipe {
     Put put = Put.of(key, value).lease(own);
     KeyValue found = etcd.keys().run(Get.of(KeyRange.of(key))).first().orElse(null);
     if (found != null && found.lease() != 0 && found.lease() != own.id()) {
-      throw new RecipeException("another registration has this ID, with the lease " + Long.toHexString(found.lease()));
+      throw new RecipeException(
+          "another registration has this ID, at " + addressIn(found) + " with the lease "
+              + Long.toHexString(found.lease()) + ". Callers do not find " + instance.address() + ": " + ADVICE);
     }
     if (found == null || found.lease() == 0 || !Objects.equals(found.value(), put.value())) {
       Condition isUnchanged = found == null ? Condition.absent(key) : Condition.unchanged(found);
@@ -117,6 +124,14 @@ public final class ServiceRegistration extends BackgroundRecipe {
     repair.succeeded();
   }
 
+  private static String addressIn(KeyValue found) {
+    try {
+      return ServiceCodec.decode("", found, warning -> {}).address();
+    } catch (InvalidValueException e) {
+      return "an unknown address";
+    }
+  }
+
   private Lease liveLease() {
     OwnedLease own = lease;
     if (own == null || own.lease().hold() == Lease.Hold.LOST) {
@@ -131,12 +146,18 @@ public final class ServiceRegistration extends BackgroundRecipe {
     return own.lease();
   }
 
+  /// Tells callers that the key ends on purpose, so that they do not keep it for a [GracePeriod].
+  private Txn notice(Lease own) {
+    Condition isOwn = new Condition(KeyRange.of(key), Condition.Subject.LEASE, Condition.Relation.EQUAL, own.id());
+    return Txn.when(isOwn).then(Put.of(key, ServiceCodec.leaving(value)).lease(own));
+  }
+
   @Override
   void stop() {
-    follower.closeWatch();
+    follower.closeWatches();
     OwnedLease own = lease;
     if (own != null) {
-      own.close();
+      own.closeAfter(notice(own.lease()));
     }
   }
 }

@@ -3,7 +3,10 @@ package dev.kvorum.recipes;
 import dev.kvorum.client.Bytes;
 import dev.kvorum.client.Changes;
 import dev.kvorum.client.Event;
+import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.KeyValue;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// All keys of a [PrefixCache] as the store had them at one revision, in key order. It never changes.
 public final class Snapshot implements Iterable<KeyValue> {
-  static final Snapshot EMPTY = new Snapshot(0, null);
+  /// No keys, at revision 0.
+  public static final Snapshot EMPTY = new Snapshot(0, null);
 
   private final long revision;
   private final @Nullable KeyTree tree;
@@ -23,6 +27,17 @@ public final class Snapshot implements Iterable<KeyValue> {
   Snapshot(long revision, @Nullable KeyTree tree) {
     this.revision = revision;
     this.tree = tree;
+  }
+
+  /// @param keys in any order; a key may be repeated
+  static Snapshot of(long revision, List<KeyValue> keys) {
+    List<KeyValue> distinct = new ArrayList<>(keys.size());
+    for (KeyValue each : keys.stream().sorted(Comparator.comparing(KeyValue::key)).toList()) {
+      if (distinct.isEmpty() || !distinct.get(distinct.size() - 1).key().equals(each.key())) {
+        distinct.add(each);
+      }
+    }
+    return new Snapshot(revision, KeyTree.of(distinct));
   }
 
   /// A later snapshot has a lower revision only after a restore of the cluster.
@@ -37,6 +52,11 @@ public final class Snapshot implements Iterable<KeyValue> {
 
   public Optional<KeyValue> get(Bytes key) {
     return Optional.ofNullable(KeyTree.get(tree, key));
+  }
+
+  /// This visits all keys of the snapshot.
+  public List<KeyValue> keysIn(KeyRange range) {
+    return stream().filter(each -> range.contains(each.key())).toList();
   }
 
   public int size() {

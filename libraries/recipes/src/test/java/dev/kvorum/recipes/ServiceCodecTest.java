@@ -37,6 +37,6 @@ class ServiceCodecTest {
   }
 
   private static ServiceInstance decode(String value) {
-    return ServiceCodec.decode("s/", new KeyValue(Bytes.of("s/a/1"), Bytes.of(value), 1, 1, 1, 0));
+    return ServiceCodec.decode("s/", new KeyValue(Bytes.of("s/a/1"), Bytes.of(value), 1, 1, 1, 0), warning -> {});
   }
 }

@@ -37,7 +37,7 @@ final class ChangePublisher implements AutoCloseable {
     LOG.log(Level.INFO, "Properties changed in etcd: " + event.names());
     try {
       context.publishEvent(event);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       LOG.log(Level.WARNING, "A listener of EtcdPropertiesChangedEvent failed", e);
     }
   }

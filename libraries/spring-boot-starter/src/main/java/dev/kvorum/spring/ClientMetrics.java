@@ -1,6 +1,7 @@
 package dev.kvorum.spring;
 
 import dev.kvorum.client.ClientListener;
+import dev.kvorum.client.ClientListener.CompletedRequest;
 import dev.kvorum.client.Lease;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
@@ -16,10 +17,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class ClientMetrics implements ClientListener, MeterBinder {
   private final List<MeterRegistry> registries = new CopyOnWriteArrayList<>();
   private final AtomicInteger connections = new AtomicInteger();
+  private final Followers followers;
+
+  ClientMetrics(Followers followers) {
+    this.followers = followers;
+  }
 
   @Override
   public void bindTo(MeterRegistry registry) {
     Gauge.builder("etcd.client.connections", connections::get).description("Open connections").register(registry);
+    followers.all().forEach((label, reason) ->
+        Gauge.builder("etcd.client.behind", () -> reason.get().isPresent() ? 1 : 0)
+            .description("1 while a copy of keys does not follow etcd")
+            .tag("follower", label)
+            .register(registry));
     registries.add(registry);
   }
 

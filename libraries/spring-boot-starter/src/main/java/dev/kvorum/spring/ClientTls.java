@@ -45,7 +45,12 @@ final class ClientTls {
       return withPem(settings, ssl);
     }
     require(!hasFiles, "etcd.ssl.bundle", bundle, "Set either a bundle or PEM files.");
-    return settings.sslContext(ReloadingSslContext.of(bundles.apply(bundle)));
+    return withBundle(settings, bundles.apply(bundle));
+  }
+
+  /// Each new connection gets the present version of the bundle.
+  static Settings withBundle(Settings settings, Supplier<SslBundle> bundle) {
+    return settings.sslContext(() -> bundle.get().createSslContext());
   }
 
   /// A bundle of `spring.ssl.bundle.*`, without Spring Boot's beans. With `reload-on-update`, each call reads it.
@@ -82,7 +87,7 @@ final class ClientTls {
       pem.getTruststore().setCertificate(ssl.caCertificate());
       pem.getKeystore().setCertificate(ssl.certificate());
       pem.getKeystore().setPrivateKey(ssl.privateKey());
-      return settings.sslContext(ReloadingSslContext.of(() -> PropertiesSslBundle.get(pem, loader)));
+      return withBundle(settings, () -> PropertiesSslBundle.get(pem, loader));
     }
     Settings trusting = authorities == null ? settings : settings.caCertificate(path(authorities));
     return certificate == null || key == null ? trusting : trusting.clientCertificate(path(certificate), path(key));

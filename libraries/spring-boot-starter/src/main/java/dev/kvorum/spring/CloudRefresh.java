@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
@@ -26,12 +26,13 @@ final class CloudRefresh {
   private CloudRefresh() {}
 
   /// @return false after a failure, which can have left any of the changes unapplied
-  static boolean run(ApplicationContext context, Set<String> changed) {
+  static boolean run(ApplicationContext context, LogLevels logLevels, Set<String> changed) {
     try {
       ContextRefresher refresher = context.getBeanProvider(ContextRefresher.class).getIfUnique();
       RefreshScope scope = context.getBeanProvider(RefreshScope.class).getIfUnique();
       if (refresher != null && scope != null) {
         synchronized (refresher) { // as its own refresh does
+          logLevels.update();
           context.getBeanProvider(ConfigurationPropertiesRebinder.class).ifUnique(all -> rebind(context, all, changed));
           // With the context as the source, the event would rebind all beans.
           context.publishEvent(new EnvironmentChangeEvent(context.getEnvironment(), changed));
@@ -41,7 +42,7 @@ final class CloudRefresh {
         }
       }
       return true;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       LOG.log(Level.WARNING, "Cannot refresh the beans after a change of " + changed + " in etcd", e);
       return false;
     }
@@ -55,13 +56,19 @@ final class CloudRefresh {
     List<ConfigurationPropertyName> affected = withPlaceholders(context);
     changed.forEach(name -> affected.add(ConfigurationPropertyName.adapt(name, '.')));
     for (String bean : beans.getBeanNames()) {
-      ConfigurationProperties annotation =
-          context.containsLocalBean(bean) ? context.findAnnotationOnBean(bean, ConfigurationProperties.class) : null;
-      ConfigurationPropertyName prefix = ConfigurationPropertyName.of(annotation == null ? "" : annotation.prefix());
+      ConfigurationPropertyName prefix = ConfigurationPropertyName.of(prefixOf(context, bean));
       if (affected.stream().anyMatch(name -> prefix.equals(name) || prefix.isAncestorOf(name))) {
         beans.rebind(bean);
       }
     }
+  }
+
+  /// Empty if it is unknown, as for a bean of the parent context.
+  private static String prefixOf(ApplicationContext context, String bean) {
+    boolean exists = context.containsLocalBean(bean) && context.isSingleton(bean);
+    ConfigurationPropertiesBean found =
+        exists ? ConfigurationPropertiesBean.get(context, context.getBean(bean), bean) : null;
+    return found == null ? "" : found.getAnnotation().prefix();
   }
 
   /// Any of these properties can refer to a changed one.

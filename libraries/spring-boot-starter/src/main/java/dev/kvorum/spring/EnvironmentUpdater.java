@@ -1,6 +1,10 @@
 package dev.kvorum.spring;
 
+import dev.kvorum.client.Etcd;
+import dev.kvorum.recipes.Follower;
 import dev.kvorum.recipes.InvalidValueException;
+import dev.kvorum.recipes.PrefixCache;
+import dev.kvorum.recipes.Snapshot;
 import java.lang.System.Logger.Level;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,7 +19,7 @@ import org.springframework.util.ClassUtils;
 
 /// Applies changes in etcd to the environment and to all [LiveProperties] while the context runs. Changes and bindings
 /// hold this object's monitor, so a binding never sees a part of a change.
-final class EnvironmentUpdater implements SmartLifecycle, AutoCloseable {
+final class EnvironmentUpdater implements SmartLifecycle, Follower, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(EnvironmentUpdater.class.getName());
   private static final boolean HAS_SPRING_CLOUD =
       ClassUtils.isPresent(
@@ -25,21 +29,23 @@ final class EnvironmentUpdater implements SmartLifecycle, AutoCloseable {
   private final @Nullable Imports imports;
   private final Map<Class<?>, LiveProperties<?>> liveProperties = new LinkedHashMap<>();
   private final ChangePublisher publisher;
+  private final LogLevels logLevels;
 
   /// The changes since the last refresh that has succeeded.
   private final Set<String> unrefreshed = ConcurrentHashMap.newKeySet();
   private ImportedProperties.Values applied;
-  private volatile @Nullable ImportWatch watch;
+  private @Nullable Etcd etcd;
+  private volatile @Nullable PrefixCache cache;
+  /// What the cache has until its first read.
+  private Snapshot earlier = Snapshot.EMPTY;
   private volatile boolean isRunning;
-
-  /// Counts the stops, so that a late call from a closed watch is ignored.
-  private int generation;
 
   /// @param imports null if there is nothing to follow
   EnvironmentUpdater(ConfigurableApplicationContext context, @Nullable Imports imports) {
     this.context = context;
     this.imports = imports;
     this.publisher = new ChangePublisher(context);
+    this.logLevels = new LogLevels(context);
     this.applied = imports == null ? ImportedProperties.Values.NONE : imports.values();
   }
 
@@ -56,19 +62,25 @@ final class EnvironmentUpdater implements SmartLifecycle, AutoCloseable {
   public synchronized void start() {
     isRunning = true;
     Imports followed = imports;
-    if (followed != null) {
-      int started = generation;
-      watch = new ImportWatch(followed, reading -> announce(apply(started, followed, reading)));
-      watch.start();
+    if (followed != null && cache == null) {
+      etcd = followed.connect();
+      earlier = followed.applied();
+      PrefixCache started = PrefixCache.start(etcd, followed.ranges(), earlier);
+      cache = started;
+      started.addListener((snapshot, events) -> announce(apply(started, followed, snapshot)));
     }
   }
 
   @Override
   public synchronized void stop() {
     isRunning = false;
-    generation++;
-    Optional.ofNullable(watch).ifPresent(ImportWatch::close);
-    watch = null;
+    if (imports != null && cache != null && cache.snapshot() != earlier && whyBehind().isEmpty()) {
+      imports.save(); // the file records how long the properties were current
+    }
+    Optional.ofNullable(cache).ifPresent(PrefixCache::close);
+    Optional.ofNullable(etcd).ifPresent(Etcd::close);
+    cache = null;
+    etcd = null;
   }
 
   @Override
@@ -82,19 +94,26 @@ final class EnvironmentUpdater implements SmartLifecycle, AutoCloseable {
     publisher.close();
   }
 
+  @Override
+  public Optional<Exception> whyBehind() {
+    PrefixCache running = cache;
+    return imports == null || running == null
+        ? Optional.empty()
+        : running.whyBehind().or(() -> imports.refusalIn(running));
+  }
+
   private Optional<Exception> failure() {
-    return Optional.ofNullable(watch)
-        .flatMap(ImportWatch::failure)
-        .or(() -> imports == null ? Optional.empty() : imports.invalid().stream().findFirst());
+    return whyBehind().or(() -> imports == null ? Optional.empty() : imports.invalid().stream().findFirst());
   }
 
   /// @return the names of the changed properties
-  private synchronized Set<String> apply(int started, Imports followed, Imports.Reading reading) {
-    if (started != generation) {
+  private synchronized Set<String> apply(PrefixCache source, Imports followed, Snapshot snapshot) {
+    if (source != cache || snapshot == earlier) { // a closed cache can make a late call
       return Set.of();
     }
     List<InvalidValueException> known = followed.invalid();
-    followed.apply(reading, context.getEnvironment());
+    followed.apply(snapshot, context.getEnvironment(), warning -> LOG.log(Level.WARNING, warning));
+    followed.save();
     followed.invalid().stream()
         .filter(invalid -> !known.contains(invalid))
         .forEach(invalid -> LOG.log(Level.WARNING, "Keeping the last valid properties: " + invalid.getMessage()));
@@ -110,7 +129,7 @@ final class EnvironmentUpdater implements SmartLifecycle, AutoCloseable {
   private void announce(Set<String> changed) {
     if (!changed.isEmpty()) {
       unrefreshed.addAll(changed);
-      if (!HAS_SPRING_CLOUD || CloudRefresh.run(context, Set.copyOf(unrefreshed))) {
+      if (!HAS_SPRING_CLOUD || CloudRefresh.run(context, logLevels, Set.copyOf(unrefreshed))) {
         unrefreshed.clear();
       }
       publisher.publish(changed);

@@ -1,13 +1,8 @@
 package dev.kvorum.spring;
 
-import static dev.kvorum.spring.EtcdProperties.positive;
-
-import dev.kvorum.api.GrpcCode;
 import dev.kvorum.client.Etcd;
-import dev.kvorum.client.Keys;
-import dev.kvorum.client.RequestException;
-import java.lang.System.Logger.Level;
-import java.util.Optional;
+import java.util.Map;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
@@ -29,37 +24,19 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnMissingBean(name = {"etcdHealthIndicator", "etcdHealthContributor"})
 @EnableConfigurationProperties(EtcdProperties.class)
 public final class EtcdHealthAutoConfiguration {
-  private static final System.Logger LOG = System.getLogger(EtcdHealthAutoConfiguration.class.getName());
-
   EtcdHealthAutoConfiguration() {}
-
-  private static Keys keys(Etcd etcd, EtcdProperties properties) {
-    return etcd.withTimeout(positive("etcd.health.timeout", properties.health().timeout())).keys();
-  }
-
-  /// A linearizable read needs a quorum. A member checks the permission after the quorum has answered, so a denied read
-  /// shows a healthy cluster, too.
-  private static Optional<RuntimeException> check(Keys keys) {
-    try {
-      keys.get("health");
-      return Optional.empty();
-    } catch (RuntimeException e) {
-      if (e instanceof RequestException refusal && refusal.code() == GrpcCode.PERMISSION_DENIED) {
-        return Optional.empty();
-      }
-      LOG.log(Level.WARNING, "The health check of etcd failed: " + e);
-      return Optional.of(e);
-    }
-  }
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(HealthIndicator.class)
   static class Boot4 {
     @Bean
     @ConditionalOnEnabledHealthIndicator("etcd")
-    HealthIndicator etcdHealthIndicator(Etcd etcd, EtcdProperties properties) {
-      Keys keys = keys(etcd, properties);
-      return () -> check(keys).map(Health::down).orElseGet(Health::up).build();
+    HealthIndicator etcdHealthIndicator(Etcd etcd, EtcdProperties properties, ConfigurableListableBeanFactory beans) {
+      HealthCheck check = new HealthCheck(etcd, properties, new Followers(beans));
+      return () -> {
+        Map<String, String> problems = check.problems();
+        return (problems.isEmpty() ? Health.up() : Health.down()).withDetails(problems).build();
+      };
     }
   }
 
@@ -69,12 +46,13 @@ public final class EtcdHealthAutoConfiguration {
   static class Boot3 {
     @Bean
     @ConditionalOnExpression("${management.health.etcd.enabled:${management.health.defaults.enabled:true}}")
-    org.springframework.boot.actuate.health.HealthIndicator etcdHealthIndicator(Etcd etcd, EtcdProperties properties) {
-      Keys keys = keys(etcd, properties);
+    org.springframework.boot.actuate.health.HealthIndicator etcdHealthIndicator(
+        Etcd etcd, EtcdProperties properties, ConfigurableListableBeanFactory beans) {
+      HealthCheck check = new HealthCheck(etcd, properties, new Followers(beans));
       return () -> {
-        var health = org.springframework.boot.actuate.health.Health.up();
-        check(keys).ifPresent(health::down);
-        return health.build();
+        Map<String, String> problems = check.problems();
+        var health = org.springframework.boot.actuate.health.Health.up().withDetails(problems);
+        return (problems.isEmpty() ? health : health.down()).build();
       };
     }
   }

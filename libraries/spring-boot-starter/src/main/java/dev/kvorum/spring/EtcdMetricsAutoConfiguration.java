@@ -1,6 +1,7 @@
 package dev.kvorum.spring;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
@@ -16,7 +17,7 @@ public final class EtcdMetricsAutoConfiguration {
 
   @Bean
   @Fallback
-  ClientMetrics etcdClientMetrics() {
-    return new ClientMetrics();
+  ClientMetrics etcdClientMetrics(ConfigurableListableBeanFactory beans) {
+    return new ClientMetrics(new Followers(beans));
   }
 }

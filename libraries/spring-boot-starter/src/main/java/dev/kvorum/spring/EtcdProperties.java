@@ -1,8 +1,13 @@
 package dev.kvorum.spring;
 
+import dev.kvorum.client.rpc.Endpoints;
 import dev.kvorum.client.rpc.SettingText;
+import dev.kvorum.recipes.SnapshotFile;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -10,6 +15,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
 
 /// The `etcd.*` properties.
 ///
@@ -18,6 +24,7 @@ import org.springframework.core.env.Environment;
 /// @param password Password of the user.
 /// @param timeout Time limit of a request, including its retries.
 /// @param namespace Prefix that the client adds to all keys, including those of imports and locks.
+/// @param cacheFile Local file that keeps the last imports and instances, for a start while etcd is away.
 @ConfigurationProperties("etcd")
 record EtcdProperties(
     @DefaultValue("localhost:2379") List<String> endpoints,
@@ -25,10 +32,11 @@ record EtcdProperties(
     @Nullable String password,
     @DefaultValue("15s") String timeout,
     @Nullable String namespace,
+    @Nullable String cacheFile,
     @DefaultValue Ssl ssl,
     @DefaultValue KeepAlive keepAlive,
     @DefaultValue Config config,
-    @DefaultValue HealthCheck health,
+    @DefaultValue Health health,
     @DefaultValue Locks locks,
     @DefaultValue Leader leader) {
   /// @param bundle Name of an SSL bundle, instead of the PEM files.
@@ -48,10 +56,12 @@ record EtcdProperties(
   /// @param profileSeparator Text between an imported location and the name of a profile.
   /// @param format What an imported prefix holds: a key for each property, or one document in the data key.
   /// @param dataKey Name of the key with the document, if the format is yaml or properties.
+  /// @param failFast Whether the start fails without etcd even if all imports are optional.
   record Config(
       @DefaultValue("-") String profileSeparator,
       @DefaultValue("key-value") Format format,
       @DefaultValue("data") String dataKey,
+      @DefaultValue("false") boolean failFast,
       @DefaultValue Watch watch) {}
 
   enum Format {
@@ -64,7 +74,7 @@ record EtcdProperties(
   record Watch(@DefaultValue("true") boolean enabled) {}
 
   /// @param timeout Time limit of the health check.
-  record HealthCheck(@DefaultValue("2s") String timeout) {}
+  record Health(@DefaultValue("2s") String timeout) {}
 
   /// @param prefix Prefix of the keys of the lock registry.
   /// @param ttl Time after which etcd releases the lock of a process that has stopped.
@@ -82,6 +92,16 @@ record EtcdProperties(
 
   static EtcdProperties of(Environment environment) {
     return Binder.get(environment).bindOrCreate("etcd", EtcdProperties.class);
+  }
+
+  /// Opens the file of `etcd.cache-file`.
+  Optional<SnapshotFile> openCacheFile(Consumer<String> warnings) {
+    List<String> sorted = Endpoints.split(endpoints).stream().sorted().toList();
+    String source = sorted + (StringUtils.hasLength(namespace) ? " with the namespace " + namespace : "");
+    return Optional.ofNullable(cacheFile)
+        .map(SettingText::trim)
+        .filter(path -> !path.isEmpty())
+        .map(path -> SnapshotFile.open(Path.of(path), source, warnings));
   }
 
   /// Checks run after the binding, because Spring Boot reports a failed constructor with the value that it bound last.

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
@@ -46,6 +49,23 @@ final class ImportedProperties {
   }
 
   private volatile Values values = Values.NONE;
+
+  /// Spring Cloud's restart uses the environment of the last context again.
+  static void removeFrom(ConfigurableEnvironment environment) {
+    MutablePropertySources sources = environment.getPropertySources();
+    sources.stream().filter(ImportedProperties::isImported).map(PropertySource::getName).forEach(sources::remove);
+  }
+
+  static Binder binderWithoutImports(ConfigurableEnvironment environment) {
+    List<PropertySource<?>> others =
+        environment.getPropertySources().stream().filter(source -> !isImported(source)).toList();
+    return new Binder(ConfigurationPropertySources.from(others), new PropertySourcesPlaceholdersResolver(environment));
+  }
+
+  /// By the name, because another library may have wrapped the source.
+  private static boolean isImported(PropertySource<?> source) {
+    return source.getName().startsWith(ImportLocation.SCHEME) || source.getName().equals(CipherValues.OVERRIDES);
+  }
 
   Values values() {
     return values;

@@ -1,50 +1,65 @@
 package dev.kvorum.spring;
 
-import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.EtcdError;
 import dev.kvorum.client.Etcd;
-import dev.kvorum.client.Get;
+import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.KeyValue;
-import dev.kvorum.client.Operation;
-import dev.kvorum.client.RequestException;
-import dev.kvorum.client.Txn;
-import dev.kvorum.client.TxnResult;
 import dev.kvorum.recipes.InvalidValueException;
+import dev.kvorum.recipes.PrefixCache;
+import dev.kvorum.recipes.Snapshot;
+import dev.kvorum.recipes.SnapshotFile;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /// All imports of an application. They are read at one revision, so that the keys of a transaction arrive together.
 final class Imports {
-  /// The keys of the imports at one revision.
-  record Reading(long revision, Map<Import, List<KeyValue>> keys) {}
-
   /// @param documents of the last valid keys
   private record Parsed(
       List<KeyValue> keys, List<Map<String, Object>> documents, @Nullable InvalidValueException failure) {}
 
   private final ClientFactory clients;
-  private final List<Import> readable;
+  private final List<Import> all;
+  private final @Nullable SnapshotFile file;
   private final Map<Import, Parsed> parsed = new LinkedHashMap<>();
   private final ImportedProperties properties = new ImportedProperties();
   private volatile List<InvalidValueException> invalid = List.of();
+  private volatile Snapshot applied = Snapshot.EMPTY;
 
   /// Adds an empty property source for each import.
-  Imports(ClientFactory clients, List<Import> imports, ConfigurableEnvironment environment) {
+  Imports(ClientFactory clients, List<Import> all, @Nullable SnapshotFile file, ConfigurableEnvironment environment) {
     this.clients = clients;
-    this.readable = new CopyOnWriteArrayList<>(imports);
-    imports.forEach(imported -> parsed.put(imported, new Parsed(List.of(), List.of(), null)));
+    this.all = all;
+    this.file = file;
+    all.forEach(imported -> parsed.put(imported, new Parsed(List.of(), List.of(), null)));
     publish(environment);
   }
 
-  /// With the settings of the start, so that each read sees the same keys.
+  /// With the endpoints and the namespace of the start, so that each read sees the same keys.
   Etcd connect() {
     return clients.connect();
+  }
+
+  List<Import> all() {
+    return all;
+  }
+
+  List<KeyRange> ranges() {
+    return all.stream().map(Import::range).toList();
+  }
+
+  Optional<SnapshotFile> file() {
+    return Optional.ofNullable(file);
+  }
+
+  Snapshot applied() {
+    return applied;
   }
 
   ImportedProperties.Values values() {
@@ -56,64 +71,39 @@ final class Imports {
     return invalid;
   }
 
-  /// Gives up the locations of profiles that the user may not read.
-  ///
-  /// @throws RequestException if etcd does not answer, or refuses the login
-  /// @throws IllegalStateException if the user may not read a declared location
-  Reading read(Etcd etcd, Consumer<String> warnings) {
-    try {
-      return readAtOnce(etcd);
-    } catch (RequestException e) {
-      if (e.code() != GrpcCode.PERMISSION_DENIED) {
-        throw e;
-      }
-      readable.forEach(imported -> checkPermission(etcd, imported, warnings));
-      return readAtOnce(etcd);
-    }
+  List<Import> deniedIn(PrefixCache cache) {
+    return all.stream().filter(imported -> cache.deniedRanges().contains(imported.range())).toList();
   }
 
-  private Reading readAtOnce(Etcd etcd) {
-    List<Import> imports = List.copyOf(readable);
-    Operation<?>[] gets = imports.stream().map(imported -> Get.of(imported.range())).toArray(Operation<?>[]::new);
-    TxnResult result = etcd.keys().repeating().run(Txn.of(gets));
-    Map<Import, List<KeyValue>> keys = new LinkedHashMap<>();
-    for (int i = 0; i < imports.size(); i++) {
-      keys.put(imports.get(i), result.got(i).keyValues());
-    }
-    return new Reading(result.revision(), keys);
+  /// Only the location of a profile may be unreadable.
+  Optional<IllegalStateException> refusalIn(PrefixCache cache) {
+    return deniedIn(cache).stream()
+        .filter(imported -> imported.location().profile() == null)
+        .map(imported -> new IllegalStateException(failureText(imported, EtcdError.PERMISSION_DENIED.message())))
+        .findFirst();
   }
 
-  private void checkPermission(Etcd etcd, Import imported, Consumer<String> warnings) {
-    try {
-      etcd.keys().run(Get.of(imported.range()).only(Get.Detail.COUNT));
-    } catch (RequestException e) {
-      String profile = imported.location().profile();
-      if (e.code() != GrpcCode.PERMISSION_DENIED) {
-        throw e;
-      }
-      if (profile == null) {
-        throw new IllegalStateException(failureText(imported, e), e);
-      }
-      if (!profile.equals("default")) {
-        warnings.accept("Skipping " + imported + ", because the user may not read it");
-      }
-      readable.remove(imported);
-    }
-  }
-
-  String failureText(Import imported, RequestException cause) {
+  String failureText(Import imported, @Nullable String reason) {
     return "Cannot import " + imported.location().declared() + " from " + clients.settings().endpoints() + ": "
-        + cause.getMessage();
+        + reason;
+  }
+
+  /// Saves the applied keys in the file, unless a start with them would fail.
+  synchronized void save() {
+    if (file != null && invalid.isEmpty()) {
+      file.save(ranges(), applied);
+    }
   }
 
   /// Changes the environment. An import with invalid keys keeps its last valid properties.
-  synchronized void apply(Reading reading, ConfigurableEnvironment environment) {
+  synchronized void apply(Snapshot snapshot, ConfigurableEnvironment environment, Consumer<String> warnings) {
+    applied = snapshot;
     parsed.replaceAll((imported, last) -> {
-      List<KeyValue> keys = reading.keys().getOrDefault(imported, last.keys());
+      List<KeyValue> keys = snapshot.keysIn(imported.range());
       try {
         return keys.equals(last.keys())
             ? last
-            : new Parsed(keys, new PropertyParser(imported, environment).parse(keys), null);
+            : new Parsed(keys, new PropertyParser(imported, environment, warnings).parse(keys), null);
       } catch (RuntimeException | StackOverflowError e) {
         String reason = Objects.requireNonNullElse(e.getMessage(), e.toString());
         return new Parsed(keys, last.documents(), new InvalidValueException(imported.key(), reason, e));

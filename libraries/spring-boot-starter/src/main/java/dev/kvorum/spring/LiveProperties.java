@@ -53,8 +53,8 @@ public final class LiveProperties<T> implements Supplier<T> {
     try {
       value = bind();
       bindFailure = null;
-    } catch (RuntimeException e) {
-      bindFailure = e;
+    } catch (RuntimeException | Error e) {
+      bindFailure = e instanceof RuntimeException failure ? failure : new IllegalStateException(e);
       LOG.log(Level.WARNING, "Keeping the last valid " + type.getName() + " after a change in etcd", e);
     }
   }

@@ -2,6 +2,7 @@ package dev.kvorum.spring;
 
 import dev.kvorum.client.Bytes;
 import dev.kvorum.client.KeyValue;
+import dev.kvorum.recipes.StoredText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -42,10 +44,12 @@ final class PropertyParser {
 
   private final Import imported;
   private final Environment environment;
+  private final Consumer<String> warnings;
 
-  PropertyParser(Import imported, Environment environment) {
+  PropertyParser(Import imported, Environment environment, Consumer<String> warnings) {
     this.imported = imported;
     this.environment = environment;
+    this.warnings = warnings;
   }
 
   /// Returns the active documents, in rising precedence.
@@ -65,12 +69,12 @@ final class PropertyParser {
   private PropertySource<?> parseKeys(List<KeyValue> keys) {
     Map<String, Object> properties = new LinkedHashMap<>();
     for (KeyValue entry : keys) {
-      String key = entry.key().text().substring(imported.key().length());
+      String key = StoredText.name(imported.key(), entry, warnings);
       // Some editors for etcd store a key for each folder.
       if (!key.isEmpty() && !key.endsWith("/")) {
         // A slash in brackets is part of a map key.
         String name = key.replaceAll("/(?![^\\[]*])", ".");
-        String value = PADDING.matcher(entry.text()).replaceAll("");
+        String value = PADDING.matcher(StoredText.value(entry, warnings)).replaceAll("");
         Assert.isNull(properties.put(name, value), () -> "two keys define the property " + name);
       }
     }

@@ -5,6 +5,7 @@ import static dev.kvorum.spring.TestApplication.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kvorum.client.Bytes;
 import dev.kvorum.client.Delete;
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.Put;
@@ -12,6 +13,8 @@ import dev.kvorum.client.Txn;
 import dev.kvorum.junit.EtcdCluster;
 import dev.kvorum.junit.EtcdMember;
 import dev.kvorum.junit.EtcdTest;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,6 +54,19 @@ class ImportTest {
     etcd.keys().put("app/title", "Sales\n");
     try (var app = start(cluster, IMPORT)) {
       assertThat(app.property("title")).isEqualTo("Sales");
+    }
+  }
+
+  @Test
+  void textInOtherEncodingsIsNotGarbled(EtcdCluster cluster, Etcd etcd) {
+    List<Charset> charsets = List.of(StandardCharsets.UTF_8, StandardCharsets.ISO_8859_1, StandardCharsets.UTF_16);
+    for (Charset charset : charsets) {
+      etcd.keys().put(Bytes.of("app/" + charset), Bytes.of("Zürich\r\n".getBytes(charset)));
+    }
+    etcd.keys().put(Bytes.of("app/größe".getBytes(StandardCharsets.ISO_8859_1)), Bytes.of("1"));
+    try (var app = start(cluster, IMPORT)) {
+      assertThat(charsets).extracting(charset -> app.property(charset.name())).containsOnly("Zürich");
+      assertThat(app.property("größe")).isEqualTo("1");
     }
   }
 

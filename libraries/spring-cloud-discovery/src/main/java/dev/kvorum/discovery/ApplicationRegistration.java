@@ -2,12 +2,14 @@ package dev.kvorum.discovery;
 
 import java.net.InetAddress;
 import java.net.URI;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.commons.util.InetUtils;
@@ -21,18 +23,44 @@ final class ApplicationRegistration implements Registration {
   private final Environment environment;
   private final String service;
   private final Supplier<String> host;
-  private final Map<String, String> metadata;
+  private final Map<String, String> metadata = Collections.synchronizedMap(new LinkedHashMap<>());
+  /// The part of the metadata that is from properties.
+  private Map<String, String> configured = Map.of();
 
   ApplicationRegistration(DiscoveryProperties properties, Environment environment, InetUtils network) {
+    String name =
+        text(properties.serviceName()).orElse(environment.getProperty("spring.application.name", "application"));
     this.properties = properties;
     this.environment = environment;
-    this.service =
-        text(properties.serviceName()).orElse(environment.getProperty("spring.application.name", "application"));
+    this.service = properties.normalizeServiceName() ? name.replaceAll("[^\\p{L}\\p{Nd}]+", "-") : name;
     this.host = SingletonSupplier.of(() -> findHost(network));
-    this.metadata = new LinkedHashMap<>(properties.metadata());
+    updateMetadata();
+  }
+
+  /// Applies the changes of the properties since the last call, and leaves the entries of beans.
+  synchronized void updateMetadata() {
+    Map<String, String> next =
+        new LinkedHashMap<>(
+            Binder.get(environment)
+                .bind("etcd.discovery.metadata", Bindable.mapOf(String.class, String.class))
+                .orElseGet(Map::of));
     text(properties.instanceZone())
         .or(() -> text(environment.getProperty("spring.cloud.loadbalancer.zone")))
-        .ifPresent(zone -> metadata.putIfAbsent("zone", zone));
+        .ifPresent(zone -> next.putIfAbsent("zone", zone));
+    configured.keySet().stream().filter(name -> !next.containsKey(name)).forEach(metadata::remove);
+    next.forEach((name, value) -> {
+      if (!value.equals(configured.get(name))) {
+        metadata.put(name, value);
+      }
+    });
+    configured = next;
+  }
+
+  /// For the time when the web servers have started.
+  void addManagementPort() {
+    text(environment.getProperty("local.management.port"))
+        .filter(port -> !port.equals(environment.getProperty("local.server.port")))
+        .ifPresent(port -> metadata.putIfAbsent("management.port", port));
   }
 
   @Override

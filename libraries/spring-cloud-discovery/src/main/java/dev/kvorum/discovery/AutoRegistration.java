@@ -1,7 +1,9 @@
 package dev.kvorum.discovery;
 
 import dev.kvorum.client.Scheduler;
+import dev.kvorum.spring.EtcdPropertiesChangedEvent;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -9,6 +11,7 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
 import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.SmartLifecycle;
@@ -25,6 +28,7 @@ final class AutoRegistration implements AutoServiceRegistration, SmartApplicatio
   private final EtcdServiceRegistry registry;
   private final ApplicationRegistration registration;
   private final DiscoveryProperties properties;
+  private final boolean failsFast;
   private volatile boolean isReady;
   private volatile boolean isRunning;
   private volatile boolean wasRegistered;
@@ -34,17 +38,22 @@ final class AutoRegistration implements AutoServiceRegistration, SmartApplicatio
       Scheduler scheduler,
       EtcdServiceRegistry registry,
       ApplicationRegistration registration,
-      DiscoveryProperties properties) {
+      DiscoveryProperties properties,
+      boolean failsFast) {
     this.context = context;
     this.scheduler = scheduler;
     this.registry = registry;
     this.registration = registration;
     this.properties = properties;
+    this.failsFast = failsFast;
   }
 
   @Override
   public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
-    return AvailabilityChangeEvent.class.isAssignableFrom(type) || ContextClosedEvent.class.isAssignableFrom(type);
+    return Stream.of(
+            AvailabilityChangeEvent.class, ContextClosedEvent.class, EnvironmentChangeEvent.class,
+            EtcdPropertiesChangedEvent.class)
+        .anyMatch(supported -> supported.isAssignableFrom(type));
   }
 
   @Override
@@ -56,11 +65,13 @@ final class AutoRegistration implements AutoServiceRegistration, SmartApplicatio
       stop();
     } else if (event instanceof AvailabilityChangeEvent<?> change && change.getState() instanceof ReadinessState) {
       isReady = change.getState() == ReadinessState.ACCEPTING_TRAFFIC;
-      if (isReady && !wasRegistered && properties.failFast()) {
+      if (isReady && !wasRegistered && failsFast) {
         update();
       } else {
         scheduler.run(this::updateOrWarn);
       }
+    } else if (!(event instanceof AvailabilityChangeEvent)) {
+      scheduler.run(this::updateMetadata);
     }
   }
 
@@ -102,6 +113,17 @@ final class AutoRegistration implements AutoServiceRegistration, SmartApplicatio
     return HIGHEST_PRECEDENCE;
   }
 
+  private synchronized void updateMetadata() {
+    try {
+      registration.updateMetadata();
+      if (wasRegistered) {
+        registry.updateMetadata(registration);
+      }
+    } catch (RuntimeException e) {
+      LOG.warn("Keeping the registered metadata: " + e.getMessage());
+    }
+  }
+
   private void updateOrWarn() {
     try {
       update();
@@ -118,6 +140,7 @@ final class AutoRegistration implements AutoServiceRegistration, SmartApplicatio
       registry.deregister(registration);
       return;
     }
+    registration.addManagementPort();
     boolean isFirst = !wasRegistered;
     if (isFirst) {
       context.publishEvent(new InstancePreRegisteredEvent(this, registration));

@@ -15,8 +15,9 @@ import org.springframework.util.Assert;
 /// @param root Prefix of the keys of all services.
 /// @param order Position of etcd among several discovery clients. The lowest is asked first.
 /// @param register Whether this application registers itself.
-/// @param failFast Whether the start fails if the application cannot register.
+/// @param failFast Whether the start fails if the application cannot register. True unless etcd.cache-file is set.
 /// @param serviceName Name of this service. The default is spring.application.name.
+/// @param normalizeServiceName Whether to spell that name as Consul does, with a hyphen for all but letters and digits.
 /// @param instanceId ID of this instance within its service. The default is its host and port.
 /// @param hostname Host name to register, instead of an IP address.
 /// @param ipAddress IP address to register. The default is server.address, or that of the first network interface.
@@ -24,17 +25,19 @@ import org.springframework.util.Assert;
 /// @param port Port to register. The default is that of the web server.
 /// @param scheme Scheme for calls to this instance, http or https. The default follows server.ssl.
 /// @param instanceZone Zone of this instance. The default is spring.cloud.loadbalancer.zone.
-/// @param metadata Metadata to register.
+/// @param metadata Metadata to register. It follows a change of the properties.
 /// @param ttl Time after which etcd removes an instance that has died.
 /// @param shutdownDelay Time between the end of the registration and the shutdown, in which callers learn of it.
+/// @param gracePeriod Time after an outage or a restore of etcd in which this caller keeps instances that have expired.
 @ConfigurationProperties("etcd.discovery")
 record DiscoveryProperties(
     @DefaultValue("true") boolean enabled,
     @DefaultValue("services") String root,
     @DefaultValue("0") int order,
     @DefaultValue("true") boolean register,
-    @DefaultValue("true") boolean failFast,
+    @Nullable Boolean failFast,
     @Nullable String serviceName,
+    @DefaultValue("false") boolean normalizeServiceName,
     @Nullable String instanceId,
     @Nullable String hostname,
     @Nullable String ipAddress,
@@ -44,7 +47,8 @@ record DiscoveryProperties(
     @Nullable String instanceZone,
     @DefaultValue Map<String, String> metadata,
     @DefaultValue("10s") @DurationUnit(ChronoUnit.SECONDS) Duration ttl,
-    @DefaultValue("2s") Duration shutdownDelay) {
+    @DefaultValue("2s") Duration shutdownDelay,
+    @DefaultValue("30s") @DurationUnit(ChronoUnit.SECONDS) Duration gracePeriod) {
   enum Scheme {
     HTTP,
     HTTPS

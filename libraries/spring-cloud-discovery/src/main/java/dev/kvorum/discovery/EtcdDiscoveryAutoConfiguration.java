@@ -1,9 +1,13 @@
 package dev.kvorum.discovery;
 
 import dev.kvorum.client.Etcd;
+import dev.kvorum.recipes.ServiceCatalog;
+import dev.kvorum.recipes.SnapshotFile;
 import dev.kvorum.spring.EtcdAutoConfiguration;
+import java.util.Objects;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -41,11 +45,29 @@ import org.springframework.core.env.Environment;
 @ConditionalOnProperty(name = "etcd.discovery.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(DiscoveryProperties.class)
 public final class EtcdDiscoveryAutoConfiguration {
+  private static final String CACHE_FILE = "etcdCacheFile";
+
   EtcdDiscoveryAutoConfiguration() {}
 
   @Bean
-  ServiceCatalog etcdServiceCatalog(Etcd etcd, DiscoveryProperties properties, ApplicationContext context) {
-    return new ServiceCatalog(etcd, properties.prefix(), context);
+  Heartbeats etcdHeartbeats(ApplicationContext context) {
+    return new Heartbeats(context);
+  }
+
+  @Bean
+  ServiceCatalog etcdServiceCatalog(
+      Etcd etcd,
+      DiscoveryProperties properties,
+      @Qualifier(CACHE_FILE) ObjectProvider<SnapshotFile> file,
+      Heartbeats heartbeats) {
+    ServiceCatalog catalog = ServiceCatalog.of(etcd, properties.root(), properties.gracePeriod(), file.getIfUnique());
+    catalog.addListener(heartbeats::changed);
+    return catalog;
+  }
+
+  @Bean
+  Services etcdServices(@Qualifier("etcdServiceCatalog") ServiceCatalog catalog) {
+    return new Services(catalog);
   }
 
   @Bean
@@ -70,16 +92,18 @@ public final class EtcdDiscoveryAutoConfiguration {
       Etcd etcd,
       EtcdServiceRegistry registry,
       ApplicationRegistration registration,
-      DiscoveryProperties properties) {
-    return new AutoRegistration(context, etcd.scheduler(), registry, registration, properties);
+      DiscoveryProperties properties,
+      @Qualifier(CACHE_FILE) ObjectProvider<SnapshotFile> file) {
+    boolean failsFast = Objects.requireNonNullElse(properties.failFast(), file.getIfUnique() == null);
+    return new AutoRegistration(context, etcd.scheduler(), registry, registration, properties, failsFast);
   }
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnBlockingDiscoveryEnabled
   static class Blocking {
     @Bean
-    EtcdDiscoveryClient etcdDiscoveryClient(ServiceCatalog catalog, DiscoveryProperties properties) {
-      return new EtcdDiscoveryClient(catalog, properties.order());
+    EtcdDiscoveryClient etcdDiscoveryClient(Services services, DiscoveryProperties properties) {
+      return new EtcdDiscoveryClient(services, properties.order());
     }
   }
 
@@ -87,8 +111,8 @@ public final class EtcdDiscoveryAutoConfiguration {
   @ConditionalOnReactiveDiscoveryEnabled
   static class Reactive {
     @Bean
-    EtcdReactiveDiscoveryClient etcdReactiveDiscoveryClient(ServiceCatalog catalog, DiscoveryProperties properties) {
-      return new EtcdReactiveDiscoveryClient(catalog, properties.order());
+    EtcdReactiveDiscoveryClient etcdReactiveDiscoveryClient(Services services, DiscoveryProperties properties) {
+      return new EtcdReactiveDiscoveryClient(services, properties.order());
     }
   }
 

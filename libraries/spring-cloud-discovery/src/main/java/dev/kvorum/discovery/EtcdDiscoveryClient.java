@@ -7,13 +7,13 @@ import java.util.concurrent.CompletionException;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
-/// The blocking view of the [ServiceCatalog]. Its lists are copies, because callers sort and shuffle them.
+/// The blocking view of the [Services]. Its lists are copies, because callers sort and shuffle them.
 final class EtcdDiscoveryClient implements DiscoveryClient {
-  private final ServiceCatalog catalog;
+  private final Services services;
   private final int order;
 
-  EtcdDiscoveryClient(ServiceCatalog catalog, int order) {
-    this.catalog = catalog;
+  EtcdDiscoveryClient(Services services, int order) {
+    this.services = services;
     this.order = order;
   }
 
@@ -24,12 +24,12 @@ final class EtcdDiscoveryClient implements DiscoveryClient {
 
   @Override
   public List<ServiceInstance> getInstances(String service) {
-    return await(catalog.instances(service));
+    return await(services.instances(service));
   }
 
   @Override
   public List<String> getServices() {
-    return await(catalog.names());
+    return await(services.names());
   }
 
   /// The last known instances remain without etcd, and the health indicator `etcd` reports an outage.

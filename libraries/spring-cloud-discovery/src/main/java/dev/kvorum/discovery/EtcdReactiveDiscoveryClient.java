@@ -5,13 +5,13 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/// The reactive view of the [ServiceCatalog]. It never blocks the subscribing thread.
+/// The reactive view of the [Services]. It never blocks the subscribing thread.
 final class EtcdReactiveDiscoveryClient implements ReactiveDiscoveryClient {
-  private final ServiceCatalog catalog;
+  private final Services services;
   private final int order;
 
-  EtcdReactiveDiscoveryClient(ServiceCatalog catalog, int order) {
-    this.catalog = catalog;
+  EtcdReactiveDiscoveryClient(Services services, int order) {
+    this.services = services;
     this.order = order;
   }
 
@@ -22,12 +22,12 @@ final class EtcdReactiveDiscoveryClient implements ReactiveDiscoveryClient {
 
   @Override
   public Flux<ServiceInstance> getInstances(String service) {
-    return Mono.fromFuture(() -> catalog.instances(service)).flatMapIterable(instances -> instances);
+    return Mono.fromFuture(() -> services.instances(service)).flatMapIterable(instances -> instances);
   }
 
   @Override
   public Flux<String> getServices() {
-    return Mono.fromFuture(catalog::names).flatMapIterable(names -> names);
+    return Mono.fromFuture(services::names).flatMapIterable(names -> names);
   }
 
   @Override

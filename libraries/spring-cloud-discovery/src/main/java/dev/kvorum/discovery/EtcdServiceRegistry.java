@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -60,11 +61,23 @@ final class EtcdServiceRegistry implements ServiceRegistry<Registration>, AutoCl
     Key key = Key.of(Objects.requireNonNull(registration, "registration"));
     ServiceInstance instance = InstanceRecords.toRecord(registration);
     synchronized (this) {
+      updateMetadata(registration);
       if (!instance.equals(registered.put(key, instance))) {
         remove(key);
       }
     }
     update(key);
+  }
+
+  /// Changes an instance that is registered at the same address, without a gap.
+  synchronized void updateMetadata(Registration registration) {
+    Key key = Key.of(registration);
+    ServiceInstance next = InstanceRecords.toRecord(registration);
+    ServiceInstance before = registered.get(key);
+    if (before != null && before.address().equals(next.address()) && !before.equals(next)) {
+      registered.put(key, next);
+      Optional.ofNullable(stored.get(key)).ifPresent(kept -> kept.updateMetadata(next.metadata()));
+    }
   }
 
   @Override

@@ -98,14 +98,17 @@ class DiscoveryTest {
     try (var app = start(member, "etcd.timeout=500ms")) {
       DiscoveryClient client = app.getBean(DiscoveryClient.class);
       Await.until("the instances", () -> catchThrowable(() -> client.getInstances("prices")) == null);
-      Await.until("the services", () -> catchThrowable(client::getServices) == null);
       member.kill();
       assertThatThrownBy(() -> client.getInstances("stock")).isInstanceOf(RequestException.class);
       assertThat(client.getInstances("prices")).hasSize(1);
-      assertThat(client.getServices()).containsExactly("prices", "stock");
       member.restart();
       Await.until("the instances", () -> catchThrowable(() -> client.getInstances("stock")) == null);
       assertThat(client.getInstances("stock")).hasSize(1);
+      put(member.client(), "tax/1", "10.0.0.3:80", "null");
+      Await.until("the services", () -> catchThrowable(client::getServices) == null);
+      member.kill();
+      assertThat(client.getServices()).containsExactly("prices", "stock", "tax");
+      assertThat(client.getInstances("tax")).hasSize(1);
     }
   }
 
@@ -119,18 +122,6 @@ class DiscoveryTest {
       put(etcd, "prices/1", "10.0.0.1:80", "null");
       heartbeats.acquire();
       assertThat(client.getServices()).containsExactly("prices");
-    }
-  }
-
-  @Test
-  void unknownNamesDoNotPileUp(Etcd etcd) {
-    etcd.keys().put("prices/1", "{\"Addr\":\"10.0.0.1:80\"}");
-    try (ServiceCatalog catalog = new ServiceCatalog(etcd, "", event -> {})) {
-      catalog.instances("prices").join();
-      for (int i = 0; i < ServiceCatalog.SERVICES_MAX; i++) {
-        assertThat(catalog.instances("unknown-" + i).join()).isEmpty();
-      }
-      assertThat(catalog.names().join()).containsExactly("prices", "unknown-" + (ServiceCatalog.SERVICES_MAX - 1));
     }
   }
 }

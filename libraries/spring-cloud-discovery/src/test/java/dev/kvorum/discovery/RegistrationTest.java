@@ -5,25 +5,38 @@ import static dev.kvorum.discovery.Applications.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kvorum.client.Delete;
+import dev.kvorum.client.Etcd;
 import dev.kvorum.client.KeyRange;
+import dev.kvorum.client.KeyValue;
+import dev.kvorum.client.Put;
 import dev.kvorum.client.RequestException;
+import dev.kvorum.client.Txn;
+import dev.kvorum.junit.EtcdCluster;
 import dev.kvorum.junit.EtcdMember;
 import dev.kvorum.junit.EtcdTest;
 import dev.kvorum.recipes.ServiceRegistration;
 import dev.kvorum.testing.Await;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.event.ContextClosedEvent;
 
 @EtcdTest
@@ -50,6 +63,9 @@ class RegistrationTest {
       D.hostname=h D.prefer-ip-address=true D.instance-id=1 | services/orders/1 | 127.0.0.1:8080 | null
       D.instance-id=1 D.instance-zone=z D.metadata.v=2 | services/orders/1 | 127.0.0.1:8080 | {"v":"2","zone":"z"}
       D.instance-id=1 server.ssl.bundle=b | services/orders/1 | 127.0.0.1:8080 | {"secure":"true"}
+      D.instance-id=1 D.service-name=a_.b D.normalize-service-name=true | services/a-b/1 | 127.0.0.1:8080 | null
+      D.instance-id=1 local.management.port=9 | services/orders/1 | 127.0.0.1:8080 | {"management.port":"9"}
+      D.instance-id=1 local.management.port=8080 | services/orders/1 | 127.0.0.1:8080 | null
       """)
   void theRecordIsTheOneThatGoReads(String properties, String key, String address, String metadata) {
     try (var app = start(member, (WEB_SERVER + " " + properties.replace("D.", "etcd.discovery.")).split(" "))) {
@@ -99,6 +115,68 @@ class RegistrationTest {
       assertThat(records()).isEmpty();
       app.start();
       Await.until("one record", () -> records().size() == 1);
+    }
+  }
+
+  private KeyValue stored(Etcd etcd) {
+    return etcd.keys().get("services/orders/127.0.0.1:8080").orElseThrow();
+  }
+
+  @Test
+  void theMetadataAndSoTheWeightChangeWithoutAGap(Etcd etcd) {
+    etcd.keys().put("services/orders/other", "{\"Addr\":\"other:1\"}");
+    etcd.keys().put("app/etcd/discovery/metadata/old", "1");
+    try (var app =
+        start(
+            member, WEB_SERVER, "spring.config.import=etcd:app/",
+            "spring.cloud.loadbalancer.configurations=weighted")) {
+      LoadBalancerClient balancer = app.getBean(LoadBalancerClient.class);
+      LongSupplier callsOfOther =
+          () -> IntStream.range(0, 20).filter(i -> balancer.choose("orders").getHost().equals("other")).count();
+      assertThat(callsOfOther.getAsLong()).isEqualTo(10);
+      long created = stored(etcd).createRevision();
+      app.getBean(Registration.class).getMetadata().put("bean", "1");
+
+      etcd.namespace("app/etcd/discovery/metadata/").keys().run(Txn.of(Put.of("weight", "9"), Delete.of("old")));
+
+      Await.until("a tenth of the calls", () -> callsOfOther.getAsLong() == 2);
+      assertThat(stored(etcd).text()).endsWith("{\"bean\":\"1\",\"weight\":\"9\"}}");
+      assertThat(stored(etcd).createRevision()).isEqualTo(created);
+    }
+  }
+
+  @Test
+  @EtcdTest(flags = "--bcrypt-cost=4")
+  void aNewPasswordCostsNoLease(EtcdCluster cluster, Etcd etcd, @TempDir Path directory) throws Exception {
+    for (String user : List.of("root", "app")) {
+      etcd.users().add(user, "first");
+      etcd.users().grantRole(user, "root");
+    }
+    etcd.users().enableAuth();
+    Etcd root = cluster.newClient("root", "first");
+    Path file = Files.writeString(directory.resolve("secret.properties"), "etcd.password=first");
+    try (var app = start(member, WEB_SERVER, "spring.config.location=" + file, "etcd.user=app")) {
+      long lease = stored(root).lease();
+      root.users().changePassword("app", "second");
+      Files.writeString(file, "etcd.password=second\netcd.discovery.metadata.a=b");
+      app.getBean(ContextRefresher.class).refresh();
+      Await.until("a write with the new password", () -> stored(root).version() == 2);
+      assertThat(stored(root).lease()).isEqualTo(lease);
+    }
+  }
+
+  @Test
+  void withACacheFileAnApplicationStartsAndCallsWithoutEtcd(Etcd etcd, @TempDir Path directory) {
+    String file = "etcd.cache-file=" + directory.resolve("cache");
+    etcd.keys().put("services/prices/1", "{\"Addr\":\"h:1\"}");
+    try (var app = start(member, WEB_SERVER, file, "spring.main.lazy-initialization=true")) {
+      assertThat(app.getBean(DiscoveryClient.class).getInstances("prices")).hasSize(1);
+    }
+    member.kill();
+    try (var app = start(member, WEB_SERVER, file)) {
+      assertThat(app.getBean(LoadBalancerClient.class).choose("prices").getHost()).isEqualTo("h");
+      member.restart();
+      Await.until("the registration", () -> records().size() == 2);
     }
   }
 

@@ -3,7 +3,9 @@ package dev.kvorum.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.client.Delete;
+import dev.kvorum.client.Etcd;
 import dev.kvorum.client.Event;
+import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.KeyValue;
 import dev.kvorum.client.Put;
 import dev.kvorum.client.Txn;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PrefixCacheTest extends RecipeFixture {
@@ -81,6 +84,32 @@ class PrefixCacheTest extends RecipeFixture {
     unblocked.complete(null);
     settle();
     assertThat(calls).containsExactly(List.of(), List.of("PUT p/a of 2", "PUT p/b of 2"));
+  }
+
+  @Test
+  void aRangeWithoutPermissionKeepsItsKeysAndReturnsWithThePermission() {
+    Etcd app = restrictTo("a/", "b/");
+    Etcd root = cluster.newClient("root", "secret");
+    root.keys().run(Txn.of(Put.of("a/1", "1"), Put.of("b/1", "1"), Put.of("c/1", "1")));
+    PrefixCache cache = PrefixCache.open(app, Stream.of("a/", "b/", "c/").map(KeyRange::prefix).toList());
+    advance(5);
+    assertThat(cache.deniedRanges()).containsExactly(KeyRange.prefix("c/"));
+    assertThat(cache.whyBehind()).isEmpty();
+
+    root.users().revokeRole("app", "b/");
+    root.keys().run(Txn.of(Put.of("a/1", "2"), Put.of("b/1", "2")));
+    advance(5);
+    assertThat(cache.snapshot()).extracting(KeyValue::text).containsExactly("2", "1");
+    assertThat(cache.whyBehind().orElseThrow()).hasMessageContainingAll("permission denied", "b/");
+
+    root.users().grantRole("app", "b/");
+    advance(2);
+    assertThat(cache.snapshot()).extracting(KeyValue::text).containsExactly("2", "2");
+    assertThat(cache.whyBehind()).isEmpty();
+
+    root.users().grantRole("app", "root");
+    advance(11);
+    assertThat(cache.snapshot()).extracting(KeyValue::text).containsExactly("2", "2", "1");
   }
 
   @Test

@@ -2,8 +2,11 @@ package dev.kvorum.recipes;
 
 import dev.kvorum.client.Condition;
 import dev.kvorum.client.Etcd;
+import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.Keys;
+import dev.kvorum.client.Permission;
 import dev.kvorum.client.Txn;
+import dev.kvorum.client.Users;
 import dev.kvorum.embed.EmbeddedMember;
 import dev.kvorum.embed.Kvorum;
 import java.time.Duration;
@@ -55,6 +58,21 @@ abstract class RecipeFixture {
         // as code that ignores interrupts
       }
     }
+  }
+
+  /// Enables authentication, and returns a client that may read the prefixes. Each prefix is also the name of a role.
+  Etcd restrictTo(String... prefixes) {
+    Users users = cluster.client().users();
+    users.add("root", "secret");
+    users.grantRole("root", "root");
+    users.add("app", "secret");
+    for (String prefix : prefixes) {
+      users.addRole(prefix);
+      users.grant(prefix, new Permission(Permission.Access.READ, KeyRange.prefix(prefix)));
+      users.grantRole("app", prefix);
+    }
+    users.enableAuth();
+    return cluster.newClient("app", "secret");
   }
 
   List<Long> leases() {

@@ -55,7 +55,7 @@ class ServicesTest extends RecipeFixture {
     advance(30);
     assertThat(keys.get("orders/a:1").orElseThrow().version()).isEqualTo(2);
     assertThat(registration.isRegistered()).isFalse();
-    assertThat(registration.failure().orElseThrow()).hasMessageContaining("another registration");
+    assertThat(registration.failure().orElseThrow()).hasMessageContainingAll("another registration", "own ID");
     newer.close();
     settle();
     assertThat(registration.isRegistered()).isTrue();

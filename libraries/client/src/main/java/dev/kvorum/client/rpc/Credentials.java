@@ -1,5 +1,7 @@
 package dev.kvorum.client.rpc;
 
+import java.util.function.Supplier;
+
 /// How a client authenticates, other than by its certificate.
 public sealed interface Credentials {
   /// The client logs in, and again when its token has run out.
@@ -10,6 +12,9 @@ public sealed interface Credentials {
       return "Password[" + user + "]";
     }
   }
+
+  /// Like [Password], but each login asks `source`, which may block.
+  record Supplied(Supplier<Password> source) implements Credentials {}
 
   /// A token that was obtained elsewhere. It is sent unchanged.
   record Token(String token) implements Credentials {

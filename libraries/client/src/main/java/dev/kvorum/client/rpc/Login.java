@@ -7,19 +7,22 @@ import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The token that calls carry, and how it is got. Guarded by the cluster's lock.
+/// The token that calls carry, and the login that gets it. Guarded by the cluster's lock.
 final class Login {
   static final String METHOD = "etcdserverpb.Auth/Authenticate";
 
   /// All calls wait for a login, so a member that does not answer must not keep it. The limit doubles after a timeout.
   private static final long TIMEOUT_SECONDS_MIN = 3;
   private static final long TIMEOUT_SECONDS_MAX = 48;
+  /// During the pause after a refusal, the source is asked this often for another password.
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final Cluster cluster;
-  /// Null when there is nothing to log in with.
-  private final Credentials.@Nullable Password password;
+  private final @Nullable Credentials credentials;
+  private final PasswordChoice choice = new PasswordChoice();
   /// Null while there is to be one; empty when none is needed.
   private @Nullable String token;
   private boolean asking;
@@ -28,8 +31,12 @@ final class Login {
 
   Login(Cluster cluster, @Nullable Credentials credentials) {
     this.cluster = cluster;
-    this.password = credentials instanceof Credentials.Password ? (Credentials.Password) credentials : null;
-    this.token = credentials instanceof Credentials.Token ? ((Credentials.Token) credentials).token() : null;
+    this.credentials = credentials;
+    this.token = credentials instanceof Credentials.Token given ? given.token() : null;
+  }
+
+  private boolean hasPassword() {
+    return credentials != null && !(credentials instanceof Credentials.Token);
   }
 
   /// Empty when there is none.
@@ -39,7 +46,7 @@ final class Login {
 
   /// Whether a call has to wait until there is a token.
   boolean isAwaitedBy(Exchange exchange) {
-    return password != null && token == null && !exchange.method.equals(METHOD);
+    return hasPassword() && token == null && !exchange.method.equals(METHOD);
   }
 
   String whyWaiting() {
@@ -50,7 +57,7 @@ final class Login {
   ///
   /// @param refusal a text that [RetryRules#blamesToken]
   boolean renew(String refused, String refusal) {
-    if (password == null) {
+    if (!hasPassword()) {
       // A certificate's user gets the present revision of the auth store with each call. A given token keeps its own.
       return token == null && refusal.endsWith(EtcdError.AUTH_OLD_REVISION.message());
     }
@@ -62,40 +69,103 @@ final class Login {
 
   /// Gets a token, unless that is under way.
   void begin() {
-    if (asking || password == null) {
+    if (asking) {
       return;
     }
-    asking = true;
+    if (credentials instanceof Credentials.Password password) {
+      asking = true;
+      send(password);
+    } else if (credentials instanceof Credentials.Supplied supplied) {
+      asking = true;
+      cluster.tell(false, () -> fetch(supplied));
+    }
+  }
+
+  /// Without the lock, because the source is code of the application.
+  private void fetch(Credentials.Supplied supplied) {
+    try {
+      Credentials.Password password = supplied.source().get();
+      locked(() -> send(password));
+    } catch (RuntimeException | Error e) {
+      locked(() -> sourceFailed(e));
+    }
+  }
+
+  private void sourceFailed(Throwable failure) {
+    Credentials.Password accepted = choice.accepted();
+    if (accepted != null) {
+      send(accepted);
+    } else {
+      refuse(new CallException(GrpcCode.UNAUTHENTICATED, "cannot get the password: " + failure, false, failure));
+      endAfter(POLL_NANOS);
+    }
+  }
+
+  private void send(Credentials.Password supplied) {
+    Credentials.Password password = choice.next(supplied, System.nanoTime());
+    if (password == null) {
+      endAfter(POLL_NANOS);
+      return;
+    }
     ProtoWriter request = new ProtoWriter(64);
     request.text(Pb.AuthenticateRequest.NAME, password.user());
     request.text(Pb.AuthenticateRequest.PASSWORD, password.password());
     CallOptions options = CallOptions.within(Duration.ofSeconds(timeoutSeconds));
-    cluster.ask(METHOD, request.toByteArray(), options).whenComplete(this::end);
+    cluster
+        .ask(METHOD, request.toByteArray(), options)
+        .whenComplete((response, failure) -> locked(() -> receive(password, response, failure)));
   }
 
-  private void end(byte @Nullable [] response, @Nullable Throwable failure) {
-    cluster.lock.lock();
+  private void receive(Credentials.Password password, byte @Nullable [] response, @Nullable Throwable failure) {
     try {
-      asking = false;
       if (response != null) {
         token = tokenIn(response);
         lastFailure = "";
+        choice.accept(password);
       } else if (failure instanceof CallException refusal) {
-        if (refusal.text().equals(EtcdError.AUTH_NOT_ENABLED.message())) {
-          token = "";
-        } else if (refusal.code() == GrpcCode.DEADLINE_EXCEEDED) {
-          if (refusal.reached()) {
-            timeoutSeconds = Math.min(TIMEOUT_SECONDS_MAX, 2 * timeoutSeconds);
-            lastFailure = String.valueOf(refusal.getCause() == null ? refusal.text() : refusal.getCause().getMessage());
-          }
-        } else {
-          cluster.refuseWaiting(
-              this::isAwaitedBy, new CallException(refusal.code(), refusal.text(), false, refusal));
-        }
+        failed(password, refusal);
       }
-      cluster.dispatch();
     } catch (WireFormatException e) {
-      cluster.refuseWaiting(this::isAwaitedBy, new CallException(GrpcCode.INTERNAL, "grpc: " + e.getMessage(), false));
+      refuse(new CallException(GrpcCode.INTERNAL, "grpc: " + e.getMessage(), false));
+    }
+    end();
+  }
+
+  private void failed(Credentials.Password password, CallException refusal) {
+    if (refusal.text().equals(EtcdError.AUTH_NOT_ENABLED.message())) {
+      token = "";
+    } else if (refusal.code() == GrpcCode.DEADLINE_EXCEEDED) {
+      if (refusal.reached()) {
+        timeoutSeconds = Math.min(TIMEOUT_SECONDS_MAX, 2 * timeoutSeconds);
+        lastFailure = String.valueOf(refusal.getCause() == null ? refusal.text() : refusal.getCause().getMessage());
+      }
+    } else {
+      boolean isWrong = refusal.text().equals(EtcdError.AUTH_FAILED.message());
+      if (!isWrong || !choice.refuse(password, System.nanoTime())) {
+        refuse(new CallException(refusal.code(), refusal.text(), false, refusal));
+      }
+    }
+  }
+
+  private void refuse(CallException reason) {
+    lastFailure = reason.text();
+    cluster.refuseWaiting(this::isAwaitedBy, reason);
+  }
+
+  private void endAfter(long nanos) {
+    cluster.after(nanos, () -> locked(this::end));
+  }
+
+  /// If calls still wait for a token, this begins the next login.
+  private void end() {
+    asking = false;
+    cluster.dispatch();
+  }
+
+  private void locked(Runnable task) {
+    cluster.lock.lock();
+    try {
+      task.run();
     } finally {
       cluster.lock.unlock();
     }

@@ -18,6 +18,7 @@ import java.security.Provider;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SNIServerName;
@@ -36,10 +37,10 @@ import org.jspecify.annotations.Nullable;
 /// @param certificate a PEM file; null for no client certificate
 /// @param key of the certificate, in PEM as PKCS#8, PKCS#1 or SEC1
 /// @param verifies false to accept any server certificate
-/// @param sslContext the application's replacement for the files, or null
+/// @param sslContext the application's replacement for the files, or null; each connection asks it
 public record Tls(
     @Nullable Path authorities, @Nullable Path certificate, @Nullable Path key, boolean verifies,
-    @Nullable SSLContext sslContext) {
+    @Nullable Supplier<SSLContext> sslContext) {
   /// No client certificate, and the system's CAs.
   public static final Tls USUAL = new Tls(null, null, null, true);
 
@@ -103,7 +104,7 @@ public record Tls(
   /// @return null if the handshake of a [TlsLibrary] has failed, which leaves `plain` unusable
   @Nullable Line secure(Socket plain, String host, boolean triesLibrary) throws IOException {
     if (sslContext != null) {
-      return secure(plain, host, sslContext);
+      return secure(plain, host, sslContext.get());
     }
     Material material;
     try {

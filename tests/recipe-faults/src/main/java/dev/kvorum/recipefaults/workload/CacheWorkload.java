@@ -16,7 +16,9 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// `PrefixCache`, with the rules of [ViewWorkload] and two more.
 ///
@@ -24,9 +26,16 @@ import java.util.function.Consumer;
 /// - `events`: the events of a listener's call lead from the snapshot of the call before to the new snapshot.
 final class CacheWorkload extends ViewWorkload<Map<String, KeyValue>> {
   private final Queue<Snapshot> snapshots = new ConcurrentLinkedQueue<>();
+  private final BiFunction<Etcd, String, PrefixCache> opener;
 
-  CacheWorkload(String name, RunContext run) {
+  CacheWorkload(String name, RunContext run, BiFunction<Etcd, String, PrefixCache> opener) {
     super(name, run);
+    this.opener = opener;
+  }
+
+  /// Follows each group of keys as a range of its own, as the imports of Spring do. Transactions span the groups.
+  static PrefixCache openInParts(Etcd etcd, String prefix) {
+    return PrefixCache.open(etcd, Stream.of("a", "b", "c").map(group -> KeyRange.prefix(prefix + group)).toList());
   }
 
   @Override
@@ -47,7 +56,7 @@ final class CacheWorkload extends ViewWorkload<Map<String, KeyValue>> {
 
   @Override
   View<Map<String, KeyValue>> open(Etcd etcd, Consumer<Map<String, KeyValue>> listener) {
-    PrefixCache cache = PrefixCache.open(etcd, prefix);
+    PrefixCache cache = opener.apply(etcd, prefix);
     Map<String, KeyValue> replayed = new TreeMap<>();
     cache.addListener(
         (snapshot, events) -> {

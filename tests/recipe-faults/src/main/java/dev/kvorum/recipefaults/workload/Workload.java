@@ -1,6 +1,7 @@
 package dev.kvorum.recipefaults.workload;
 
 import dev.kvorum.recipefaults.process.ClientProcess;
+import dev.kvorum.recipes.PrefixCache;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
@@ -13,8 +14,8 @@ import java.util.function.Supplier;
 public abstract class Workload {
   public static final List<String> RECIPES =
       List.of(
-          "cache", "registration", "discovery", "configuration", "mutex", "read-write-lock", "semaphore", "leader",
-          "barrier", "counter", "queue");
+          "cache", "ranges", "registration", "discovery", "catalog", "configuration", "mutex", "read-write-lock",
+          "semaphore", "leader", "barrier", "counter", "queue");
 
   final String name;
   final RunContext run;
@@ -33,7 +34,9 @@ public abstract class Workload {
   /// @param recipe one of [#RECIPES]
   public static Workload of(String recipe, RunContext run) {
     return switch (recipe) {
-      case "cache" -> new CacheWorkload(recipe, run);
+      case "cache" -> new CacheWorkload(recipe, run, PrefixCache::open);
+      case "ranges" -> new CacheWorkload(recipe, run, CacheWorkload::openInParts);
+      case "catalog" -> new CatalogWorkload(recipe, run);
       case "registration" -> new RegistrationWorkload(recipe, run);
       case "discovery" -> new DiscoveryWorkload(recipe, run);
       case "configuration" -> new ConfigurationWorkload(recipe, run);
