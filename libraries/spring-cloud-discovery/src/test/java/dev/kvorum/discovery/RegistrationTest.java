@@ -135,7 +135,7 @@ class RegistrationTest {
           () -> IntStream.range(0, 20).filter(i -> balancer.choose("orders").getHost().equals("other")).count();
       assertThat(callsOfOther.getAsLong()).isEqualTo(10);
       long created = stored(etcd).createRevision();
-      app.getBean(Registration.class).getMetadata().put("bean", "1");
+      app.getBean(ApplicationRegistration.class).getMetadata().put("bean", "1");
 
       etcd.namespace("app/etcd/discovery/metadata/").keys().run(Txn.of(Put.of("weight", "9"), Delete.of("old")));
 
