@@ -3,7 +3,7 @@
 /// | task | recipes |
 /// |---|---|
 /// | follow keys | [PrefixCache], [LiveConfig] |
-/// | find services | [ServiceRegistration], [ServiceDiscovery] |
+/// | find services | [ServiceRegistration], [ServiceDiscovery], [ServiceCatalog] |
 /// | take turns | [Mutex], [ReadWriteMutex], [CountingSemaphore], [LeaderSelector] |
 /// | share work | [Barrier], [Counter], [WorkQueue] |
 ///
