@@ -2,7 +2,6 @@ package dev.kvorum.client;
 
 import dev.kvorum.api.GrpcCode;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -11,23 +10,19 @@ import java.util.NoSuchElementException;
 ///
 /// - A request can limit the number of keys, but not their size. So the first request is small, and the limit of each
 ///   later request follows from the size of the last response.
-/// - etcd visits all keys of the requested range to count them, whatever the limit. Requesting the whole remainder for
-///   each page takes quadratic time. So most requests end at an estimated key some pages ahead.
+/// - Most requests end before the range does, at a key that [PageRanges] chooses.
 final class Pages implements Iterator<GetResult> {
   private static final long PAGE_BYTES = 8 << 20;
   private static final int FIRST_REQUEST_KEYS = 128;
-  /// A smaller remainder is not worth the additional requests.
-  private static final int COUNTED_KEYS_MAX = 4_096;
 
   private final Keys keys;
   private final Get get;
   private final int pageSize;
+  private final PageRanges ranges;
 
   /// Survives a failed request, so that [#next] can be called again.
   private final List<KeyValue> page = new ArrayList<>();
   private long pageBytes;
-  /// Of the next request.
-  private KeyRange range;
   private long requestKeys = FIRST_REQUEST_KEYS;
   /// Falls when a response exceeds a message limit.
   private long requestKeysMax = Long.MAX_VALUE;
@@ -41,7 +36,7 @@ final class Pages implements Iterator<GetResult> {
     this.keys = keys;
     this.get = get;
     this.pageSize = pageSize;
-    this.range = get.range();
+    this.ranges = new PageRanges(get, pageSize);
   }
 
   @Override
@@ -73,7 +68,7 @@ final class Pages implements Iterator<GetResult> {
       try {
         return revision == 0
             ? keys.run(get.limit(limit))
-            : keys.readAt(revision, Get.of(range).only(get.detail()).within(get.window()).limit(limit));
+            : keys.readAt(revision, Get.of(ranges.next()).only(get.detail()).within(get.window()).limit(limit));
       } catch (NotDoneException e) {
         if (limit == 1 || e.code() != GrpcCode.RESOURCE_EXHAUSTED || !e.text().contains("larger than max")) {
           throw e;
@@ -99,22 +94,6 @@ final class Pages implements Iterator<GetResult> {
     if (bytes > 0) {
       requestKeys = 1 + PAGE_BYTES * found.size() / bytes;
     }
-    if (response.more() && !found.isEmpty()) {
-      Bytes last = found.get(found.size() - 1).key();
-      boolean narrows = response.count() > Math.max(COUNTED_KEYS_MAX, 4L * pageSize) && page.size() == pageSize
-          && get.window().equals(Get.Window.ANY); // the count ignores a window, so it would not show the last page
-      Bytes next = Bytes.wrap(Arrays.copyOf(last.array(), last.size() + 1));
-      range = new KeyRange(next, narrows ? nearerEnd(page.get(0).key(), last) : range.end());
-    } else {
-      more = !range.end().equals(get.range().end()) && keysRead < count;
-      range = new KeyRange(range.end(), get.range().end());
-    }
-  }
-
-  /// The end of a prefix that is one byte shorter than the common prefix of a page, if the range reaches that far.
-  private Bytes nearerEnd(Bytes first, Bytes last) {
-    int length = Math.max(0, Arrays.mismatch(first.array(), last.array()) - 1);
-    Bytes end = KeyRange.prefix(Bytes.wrap(Arrays.copyOf(last.array(), length))).end();
-    return end.compareTo(last) > 0 && range.contains(end) ? end : range.end();
+    more = ranges.advance(response);
   }
 }
