@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
@@ -35,6 +36,10 @@ public final class ImportTarget implements Target {
       """
       [{"key": "a/b", "flags": 7, "value": "AAE=", "namespace": "n"}, {"Key": "c", "value": null, "namespace": "n"},]
       """;
+  private static final String OF_GET =
+      """
+      {"header": {"revision": 7, "a": [1.5]}, "kvs": [{"key": "YQ==", "lease": "3", "value": "AA\\nE="}], "count": 1}
+      """;
 
   @Override
   public int inputBytesMax() {
@@ -50,7 +55,7 @@ public final class ImportTarget implements Target {
     byte[] export = export(keys);
     return List.of(
         export, new String(export, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_16),
-        OF_CONSUL.getBytes(StandardCharsets.UTF_8));
+        OF_CONSUL.getBytes(StandardCharsets.UTF_8), OF_GET.getBytes(StandardCharsets.UTF_8));
   }
 
   @Override
@@ -69,7 +74,7 @@ public final class ImportTarget implements Target {
     try {
       assertThat(keysOf(GSON.fromJson(text, JsonElement.class))).isEqualTo(keys);
     } catch (JsonParseException stricter) {
-      assertThat(text).as("a last comma or a leading zero").containsPattern(",\\s*[]}]|:\\s*0\\d");
+      assertThat(text).as("a last comma or a leading zero").containsPattern(",\\s*[]}]|:\\s*-?0\\d");
     }
   }
 
@@ -77,7 +82,7 @@ public final class ImportTarget implements Target {
     Map<Bytes, Bytes> keys = new LinkedHashMap<>();
     try (ImportEntries entries = new ImportEntries(Path.of("unused for so few bytes"))) {
       new ImportFile(new ByteArrayInputStream(file), "", ENTRY_BYTES_MAX, entries)
-          .read(new Output(OutputStream.nullOutputStream()));
+          .read(true, new Output(OutputStream.nullOutputStream()));
       entries.forEach(entry -> assertThat(keys.put(entry.key(), entry.value())).as("a repeated key").isNull());
     }
     return keys;
@@ -91,16 +96,18 @@ public final class ImportTarget implements Target {
     return file.toByteArray();
   }
 
-  /// As `docs/operating/export.md` describes the two formats.
+  /// As `docs/operating/export.md` describes the formats.
   private static Map<Bytes, Bytes> keysOf(JsonElement document) {
     Map<Bytes, Bytes> keys = new LinkedHashMap<>();
-    if (document instanceof JsonObject export) {
+    if (document instanceof JsonObject export && export.has("keys")) {
       for (Map.Entry<String, JsonElement> entry : export.getAsJsonObject("keys").entrySet()) {
         String key = entry.getKey();
         keys.put(key.startsWith("base64:") ? decode(key.substring(7)) : Bytes.of(key), valueOf(entry.getValue()));
       }
-    } else {
-      document.getAsJsonArray().forEach(entry -> keys.put(Bytes.of(text(entry, "key")), decode(text(entry, "value"))));
+    } else if (document instanceof JsonObject get && get.get("kvs") instanceof JsonArray pairs) {
+      pairs.forEach(pair -> keys.put(decode(text(pair, "key")), decode(text(pair, "value"))));
+    } else if (document instanceof JsonArray entries) {
+      entries.forEach(entry -> keys.put(Bytes.of(text(entry, "key")), decode(text(entry, "value"))));
     }
     return keys;
   }
@@ -121,6 +128,6 @@ public final class ImportTarget implements Target {
   }
 
   private static Bytes decode(String base64) {
-    return Bytes.of(Base64.getDecoder().decode(base64));
+    return Bytes.of(Base64.getDecoder().decode(base64.replaceAll("[\r\n]", "")));
   }
 }

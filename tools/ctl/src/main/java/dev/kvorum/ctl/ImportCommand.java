@@ -54,7 +54,7 @@ final class ImportCommand {
   private static void read(Invocation call, int bytesMax, ImportEntries entries) throws ToolException, IOException {
     String name = call.words().isEmpty() ? "-" : call.words().getFirst();
     try (InputStream in = name.equals("-") ? call.terminal().in().stream() : open(name)) {
-      new ImportFile(in, call.text("prefix"), bytesMax, entries).read(call.err());
+      new ImportFile(in, call.text("prefix"), bytesMax, entries).read(call.truth("with-leased"), call.err());
     }
   }
 

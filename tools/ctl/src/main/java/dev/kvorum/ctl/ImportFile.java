@@ -3,28 +3,27 @@ package dev.kvorum.ctl;
 import dev.kvorum.cli.Output;
 import dev.kvorum.cli.ToolException;
 import dev.kvorum.client.Bytes;
+import dev.kvorum.ctl.ImportEntries.Entry;
 import dev.kvorum.env.NativeText;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
-/// Reads and checks the file of an import: an object in the [ExportFormat], or the array of `consul kv export`.
+/// Reads and checks the file of an import: an object in the [ExportFormat] or the [GetFormat], or an array in the
+/// [ConsulFormat].
 final class ImportFile {
+  private static final Set<String> EXPORT_MEMBERS = Set.of("encoding-check", "keys");
   private static final int ESCAPE_LENGTH = 6;
 
   private final JsonStream json;
   private final String prefix;
   private final int entryBytesMax;
   private final ImportEntries entries;
-  private @Nullable List<String> consulScope;
-  private long flagged;
+  private final ImportWarnings warnings = new ImportWarnings();
 
   /// @param prefix as [NativeText]; empty for none
   ImportFile(InputStream in, String prefix, int entryBytesMax, ImportEntries entries) throws IOException {
@@ -34,48 +33,61 @@ final class ImportFile {
     this.entries = entries;
   }
 
-  void read(Output warnings) throws ToolException, IOException {
-    switch (json.peek()) {
-      case '{' -> readExport();
-      case '[' -> json.each("[]", this::readConsulEntry);
-      default -> throw json.expected("the JSON of `etcdctl export` or `consul kv export`");
+  /// @param takesLeased whether to import the keys that have a lease in the file
+  void read(boolean takesLeased, Output err) throws ToolException, IOException {
+    boolean isConsuls = json.peek() == '[' || json.peek() == 'n';
+    if (isConsuls) {
+      new ConsulFormat(json, warnings, this::add).read();
+    } else if (json.peek() == '{') {
+      readObject(new GetFormat(json, takesLeased, warnings, this::add));
+    } else {
+      throw json.expected("the JSON of `etcdctl export`, `etcdctl get -w json` or `consul kv export`");
     }
     json.end();
-    entries.requireDistinctKeys();
-    if (flagged > 0) {
-      warnings.line("Warning: ignoring Consul's flags of " + UndoDisplay.keyCount(flagged) + "; etcd has no flags");
-    }
+    entries.dropRepeatedKeys((entry, earlier) -> {
+      if (!isConsuls) {
+        throw entry.error("is also on line " + earlier);
+      }
+      warnings.add(
+          "ignoring the earlier values of %s",
+          ExportFormat.key(entry.key()) + " is on lines " + earlier + " and " + entry.line());
+    });
+    warnings.show(err);
   }
 
-  private void readExport() throws ToolException, IOException {
+  private void readObject(GetFormat get) throws ToolException, IOException {
     Set<String> names = new HashSet<>();
-    json.each("{}", () -> readExportMember(names));
-    if (!names.contains("keys")) {
+    json.each("{}", () -> {
+      String name = json.name();
+      if (!names.add(name) || !(EXPORT_MEMBERS.containsAll(names) || GetFormat.MEMBERS.containsAll(names))) {
+        throw json.error(
+            "unexpected member " + ExportFormat.quote(name) + "; all keys belong in one \"keys\" or \"kvs\"");
+      } else if (GetFormat.MEMBERS.contains(name)) {
+        get.readMember(name);
+      } else if (name.equals("keys")) {
+        json.each("{}", this::readExportEntry);
+      } else if (!json.string().equals(ExportFormat.ENCODING_CHECK)) {
+        throw json.error("a shell or an editor has changed the characters outside ASCII; in PowerShell, use cmd /c");
+      }
+    });
+    if (EXPORT_MEMBERS.containsAll(names) && !names.contains("keys")) {
       throw json.error("the member \"keys\" is missing");
     }
-  }
-
-  private void readExportMember(Set<String> names) throws ToolException, IOException {
-    String name = json.name();
-    if (!names.add(name) || !(name.equals("keys") || name.equals("encoding-check"))) {
-      throw json.error("unexpected member " + ExportFormat.quote(name) + "; all keys belong in one object \"keys\"");
-    } else if (name.equals("keys")) {
-      json.each("{}", this::readExportEntry);
-    } else if (!json.string().equals(ExportFormat.ENCODING_CHECK)) {
-      throw json.error("a shell or an editor has changed the characters outside ASCII; in PowerShell, use cmd /c");
-    }
+    get.requireValues();
   }
 
   private void readExportEntry() throws ToolException, IOException {
     long line = json.line();
     String name = json.name();
     boolean isText = !name.startsWith(ExportFormat.BASE64_KEY);
-    Bytes key = isText ? Bytes.of(name) : base64(name.substring(ExportFormat.BASE64_KEY.length()));
-    switch (json.peek()) {
-      case '[' -> add(line, key, readLines(line));
-      case '{' -> add(line, key, readBinary());
-      default -> add(line, key, Bytes.of(json.string()));
-    }
+    Bytes key = isText ? Bytes.of(name) : base64(line, name.substring(ExportFormat.BASE64_KEY.length()));
+    Bytes value =
+        switch (json.peek()) {
+          case '[' -> readLines(line);
+          case '{' -> readBinary(line);
+          default -> Bytes.of(json.string());
+        };
+    add(new Entry(line, key, value));
   }
 
   private Bytes readLines(long line) throws ToolException, IOException {
@@ -84,50 +96,24 @@ final class ImportFile {
     return Bytes.of(text.substring(0, Math.max(0, text.length() - 1)));
   }
 
-  private Bytes readBinary() throws ToolException, IOException {
-    Map<String, String> members = new HashMap<>();
-    json.each("{}", () -> readMember(members, List.of("base64")));
-    return base64(required(members, "base64"));
-  }
-
-  private void readConsulEntry() throws ToolException, IOException {
-    long line = json.line();
-    Map<String, String> members = new HashMap<>();
-    json.each("{}", () -> readMember(members, List.of("key", "flags", "value", "namespace", "partition")));
-    List<String> scope = List.of(members.getOrDefault("namespace", ""), members.getOrDefault("partition", ""));
-    if (consulScope != null && !consulScope.equals(scope)) {
-      throw JsonStream.error(line, "a second namespace or partition begins; import each with its own --prefix");
+  private Bytes readBinary(long line) throws ToolException, IOException {
+    List<String> texts = new ArrayList<>();
+    json.each("{}", () -> {
+      String name = json.name();
+      if (!name.equalsIgnoreCase("base64") || !texts.isEmpty()) {
+        throw json.error("unexpected member " + ExportFormat.quote(name) + "; this object takes one \"base64\"");
+      }
+      texts.add(json.string());
+    });
+    if (texts.isEmpty()) {
+      throw json.error("the member \"base64\" is missing");
     }
-    consulScope = scope;
-    flagged += members.getOrDefault("flags", "0").equals("0") ? 0 : 1;
-    add(line, Bytes.of(required(members, "key")), base64(required(members, "value")));
+    return base64(line, texts.getFirst());
   }
 
-  /// Like Consul, it ignores the case of the name, and takes a null value for an empty one.
-  private void readMember(Map<String, String> members, List<String> names) throws ToolException, IOException {
-    String name = json.name().toLowerCase(Locale.ROOT);
-    if (!names.contains(name) || members.containsKey(name)) {
-      throw json.error("unexpected member " + ExportFormat.quote(name) + "; this object takes " + names);
-    } else if (name.equals("flags")) {
-      members.put(name, json.literal("[0-9]+", "a number"));
-    } else if (name.equals("value") && json.peek() == 'n') {
-      json.literal("null", "a string or null");
-      members.put(name, "");
-    } else {
-      members.put(name, json.string());
-    }
-  }
-
-  private String required(Map<String, String> members, String name) throws ToolException {
-    String value = members.get(name);
-    if (value == null) {
-      throw json.error("the member \"" + name + "\" is missing");
-    }
-    return value;
-  }
-
-  /// The JDK also accepts text without padding, and so would decode most plain words.
-  private Bytes base64(String text) throws ToolException {
+  /// Like Go, it skips line breaks and requires the padding. Without that, most plain words would be valid.
+  static Bytes base64(long line, String lines) throws ToolException {
+    String text = lines.replace("\n", "").replace("\r", "");
     try {
       if (text.length() % 4 == 0) {
         return Bytes.of(Base64.getDecoder().decode(text));
@@ -135,20 +121,20 @@ final class ImportFile {
     } catch (IllegalArgumentException e) {
       // reported below
     }
-    throw json.error("invalid base64");
+    throw JsonStream.error(line, "invalid base64");
   }
 
-  private void add(long line, Bytes key, Bytes value) throws ToolException, IOException {
-    if (key.isEmpty()) {
-      throw JsonStream.error(line, "the key is empty");
+  private void add(Entry entry) throws ToolException, IOException {
+    if (entry.key().isEmpty()) {
+      throw JsonStream.error(entry.line(), "the key is empty");
     }
-    Bytes target = key;
+    Bytes target = entry.key();
     if (!prefix.isEmpty()) {
-      String name = NativeText.decode(key.toByteArray());
+      String name = NativeText.decode(target.toByteArray());
       target = Bytes.of(NativeText.encode(prefix + name.substring(name.startsWith("/") ? 1 : 0)));
     }
-    requireFit(line, (long) target.size() + value.size());
-    entries.add(new ImportEntries.Entry(line, target, value));
+    requireFit(entry.line(), (long) target.size() + entry.value().size());
+    entries.add(new Entry(entry.line(), target, entry.value()));
   }
 
   private void requireFit(long line, long bytes) throws ToolException {

@@ -10,12 +10,20 @@ import java.io.PushbackInputStream;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 
 /// Reads the tokens of a JSON document of any size, and counts its lines. [JsonReader] needs the whole text in memory.
 ///
 /// The input is UTF-8, or UTF-16 with a byte order mark. A comma may follow the last element of an array or an object.
 final class JsonStream {
   private static final int END = -1;
+  private static final int DEPTH_MAX = 100;
+  private static final int LITERAL_LENGTH_MAX = 100;
+  private static final Pattern NULL = Pattern.compile("null");
+  private static final Pattern INTEGER = Pattern.compile("-?[0-9]+");
+  private static final Pattern TRUTH = Pattern.compile("true|false");
+  private static final Pattern LITERAL =
+      Pattern.compile("null|true|false|-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][-+]?[0-9]+)?");
 
   private final Reader in;
   private final char[] buffer = new char[1 << 13];
@@ -54,6 +62,8 @@ final class JsonStream {
     int c = peek();
     if (c == END) {
       return error("the file is incomplete: expected " + what);
+    } else if (c == 0 || c == '\uFFFD') {
+      return error("the file is neither UTF-8 nor UTF-16 with a byte order mark");
     }
     return error("expected " + what + ", but found " + ExportFormat.quote(Character.toString(c)));
   }
@@ -156,16 +166,64 @@ final class JsonStream {
     return text;
   }
 
-  /// Reads `null` or an unsigned number, which must match `pattern`.
-  String literal(String pattern, String what) throws ToolException, IOException {
+  /// @return whether the next value was `null`; any other stays unread
+  boolean takeNull() throws ToolException, IOException {
+    boolean isNull = peek() == 'n';
+    if (isNull) {
+      literal(NULL, "a JSON value");
+    }
+    return isNull;
+  }
+
+  boolean truth() throws ToolException, IOException {
+    return literal(TRUTH, "true or false").equals("true");
+  }
+
+  /// The digits of an integer, which may be in quotes.
+  String integer() throws ToolException, IOException {
+    return peek() == '"' ? matching(string(), INTEGER, "a number") : literal(INTEGER, "a number");
+  }
+
+  /// Reads any value.
+  void skip() throws ToolException, IOException {
+    skip(0);
+  }
+
+  private void skip(int depth) throws ToolException, IOException {
+    if (depth > DEPTH_MAX) {
+      throw error("arrays and objects are nested too deeply");
+    }
+    switch (peek()) {
+      case '"' -> string();
+      case '[' -> each("[]", () -> skip(depth + 1));
+      case '{' -> each("{}", () -> {
+        name();
+        skip(depth + 1);
+      });
+      default -> literal(LITERAL, "a JSON value");
+    }
+  }
+
+  private String literal(Pattern pattern, String what) throws ToolException, IOException {
     StringBuilder word = new StringBuilder();
-    for (int c = peek(); Character.isLetterOrDigit(c) && word.length() <= 20; c = peekRaw()) {
+    for (int c = peek(); isInLiteral(c) && word.length() < LITERAL_LENGTH_MAX; c = peekRaw()) {
       word.append(buffer[position++]);
     }
-    if (!word.toString().matches(pattern)) {
+    if (word.isEmpty()) {
+      throw expected(what);
+    }
+    return matching(word.toString(), pattern, what);
+  }
+
+  private static boolean isInLiteral(int c) {
+    return Character.isLetterOrDigit(c) || c == '-' || c == '+' || c == '.';
+  }
+
+  private String matching(String text, Pattern pattern, String what) throws ToolException {
+    if (!pattern.matcher(text).matches()) {
       throw error("expected " + what);
     }
-    return word.toString();
+    return text;
   }
 
   void end() throws ToolException, IOException {

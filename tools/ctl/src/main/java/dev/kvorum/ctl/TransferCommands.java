@@ -23,14 +23,15 @@ final class TransferCommands {
                 UndoCommands.PREFIX)
             .taking(1),
         new Command(
-                "import", "[options] [file]", "Writes the keys of a file from `etcdctl export` or `consul kv export`",
+                "import", "[options] [file]", "Writes the keys of a file from `export`, `get -w json` or Consul",
                 Flag.truth("dry-run", "only check the file and show the changes"),
-                Flag.text("prefix", "", "put this text and one / before each key"))
+                Flag.text("prefix", "", "put this text and one / before each key"),
+                Flag.truth("with-leased", "also import the keys of `get -w json` that have a lease, as permanent keys"))
             .withDetails(
                 """
-                Writes the keys of a file from `etcdctl export` or `consul kv export`. Without a file, or with -, it
-                reads stdin. It checks the whole file first, writes only new and changed keys, and deletes nothing.
-                An interrupted import can be repeated."""));
+                Writes the keys of a file from `etcdctl export`, `etcdctl get -w json` or `consul kv export`. Without a
+                file, or with -, it reads stdin. It checks the whole file first, writes only new and changed keys, and
+                deletes nothing. An interrupted import can be repeated."""));
   }
 
   static Session open(Invocation call) throws ToolException {

@@ -26,6 +26,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -191,7 +192,10 @@ class ExportImportTest {
       for (int i = 0; i <= 40; i++) {
         entries.add(new ImportEntries.Entry(i, Bytes.of(i % 40 + "x".repeat(500_000)), Bytes.EMPTY));
       }
-      assertThatThrownBy(entries::requireDistinctKeys).hasMessageEndingWith("is also on line 0");
+      List<Long> lines = new ArrayList<>();
+      entries.dropRepeatedKeys((entry, earlier) -> lines.addAll(List.of(earlier, entry.line())));
+      assertThat(lines).containsExactly(0L, 40L);
+      assertThat(entries.size()).isEqualTo(40);
     }
   }
 
@@ -293,7 +297,26 @@ class ExportImportTest {
     assertThat(etcdctl.runWith(file, "import --prefix /c/").out()).contains("3 unchanged");
     assertRefused(file.replaceFirst("\"n\"", "\"m\""), "line 3: a second namespace or partition");
     assertRefused(file.replace("dHJ1ZQ==", "yes"), "line 3: invalid base64");
-    assertRefused("[{\"key\": \"a\"}]", "line 1: the member \"value\" is missing");
+  }
+
+  @Test
+  void theOutputOfGetIsRead() {
+    SAMPLE_KEYS.forEach(keys::put);
+    keys.run(Put.of("a/lock", "me").lease(grantLease()));
+    String file = etcdctl.run("get a/ --prefix -w json").out();
+    String hex = etcdctl.run("get a/ --prefix -w json --hex").out();
+    assertRefused(etcdctl.run("get a/ --prefix -w json --keys-only").out(), "line 1: no key has a value");
+    for (String output : List.of(file, hex, etcdctl.run("get a/ --prefix -w json --sort-by VALUE").out())) {
+      keys.delete(KeyRange.all());
+      assertThat(etcdctl.runWith(output, "import").err()).contains("leaving out 1 key with a lease", "a/lock");
+      assertThat(contents()).isEqualTo(SAMPLE_KEYS);
+    }
+    assertThat(etcdctl.runWith(file, "import --with-leased"))
+        .isEqualTo(new Outcome(0, "Imported: 1 added, 0 changed, 5 unchanged\n", ""));
+    assertThat(keys.get("a/lock").orElseThrow().lease()).isZero();
+    assertThat(etcdctl.runWith(etcdctl.run("get none -w json").out(), "import").out()).contains("0 added");
+    assertThat(etcdctl.runWith(etcdctl.run("get a/ --prefix -w json --limit 2").out(), "import").err())
+        .contains("only a part of its range");
   }
 
   @Test
