@@ -133,8 +133,11 @@ final class StreamingCall extends Exchange implements CallStream {
     cluster.lock.lock();
     try {
       Connection silent = connection();
-      if (silent == null || isOver()) {
+      if (isOver()) {
         close();
+      } else if (silent == null) {
+        String reason = String.valueOf(cluster.whyWaiting(this).getMessage());
+        end(new CallException(GrpcCode.UNAVAILABLE, reason, false), true);
       } else {
         silent.probes().rating.watchWasSilent();
         end(new CallException(GrpcCode.UNAVAILABLE, "no response from " + silent.endpoint(), true), true);
