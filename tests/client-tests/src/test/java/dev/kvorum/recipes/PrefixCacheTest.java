@@ -9,10 +9,12 @@ import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.KeyValue;
 import dev.kvorum.client.Put;
 import dev.kvorum.client.Txn;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -110,6 +112,21 @@ class PrefixCacheTest extends RecipeFixture {
     root.users().grantRole("app", "root");
     advance(11);
     assertThat(cache.snapshot()).extracting(KeyValue::text).containsExactly("2", "2", "1");
+  }
+
+  @Test
+  void manyCachesWaitForTheClusterOnFewThreadsAndAllReportThat() {
+    List<PrefixCache> caches = IntStream.range(0, 200).mapToObj(i -> PrefixCache.open(etcd, "p/")).toList();
+    member.kill();
+    advance(5);
+    assertThat(Thread.getAllStackTraces().values())
+        .filteredOn(stack -> Arrays.toString(stack).contains("RangeFollower.load"))
+        .hasSizeBetween(1, 8);
+    assertThat(caches).allMatch(cache -> cache.whyBehind().isPresent());
+    member.restart();
+    keys.put("p/a", "1");
+    advance(5);
+    assertThat(caches).allMatch(cache -> cache.whyBehind().isEmpty() && cache.snapshot().size() == 1);
   }
 
   @Test

@@ -2,7 +2,9 @@ package dev.kvorum.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.client.Bytes;
 import dev.kvorum.client.Put;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -51,14 +53,24 @@ class ServicesTest extends RecipeFixture {
 
   @Test
   void twoRegistrationsWithOneIdDoNotFight() {
-    ServiceRegistration newer = ServiceRegistration.register(etcd, "orders", INSTANCE);
+    ServiceRegistration newer =
+        ServiceRegistration.register(etcd, "orders", new ServiceInstance("a:1", "newer:2", Map.of()));
     advance(30);
     assertThat(keys.get("orders/a:1").orElseThrow().version()).isEqualTo(2);
     assertThat(registration.isRegistered()).isFalse();
-    assertThat(registration.failure().orElseThrow()).hasMessageContainingAll("another registration", "own ID");
+    assertThat(registration.failure().orElseThrow()).hasMessageContainingAll("newer:2", "do not find a:1", "own ID");
     newer.close();
     settle();
     assertThat(registration.isRegistered()).isTrue();
+  }
+
+  @Test
+  void textInLatin1IsNotGarbled() {
+    String value = "{\"Addr\":\"b:1\",\"Metadata\":{\"zone\":\"Zürich\"}}";
+    keys.put(Bytes.of("orders/b"), Bytes.of(value.getBytes(StandardCharsets.ISO_8859_1)));
+    settle();
+    assertThat(discovery.instances().getLast().metadata()).containsEntry("zone", "Zürich");
+    assertThat(LiveConfig.open(etcd, "orders/", ConfigValues::asMap).get()).containsEntry("b", value);
   }
 
   @Test
