@@ -31,4 +31,10 @@ public abstract sealed class RequestException extends RuntimeException
   public @Nullable EtcdError error() {
     return EtcdError.typedByMessage(text);
   }
+
+  /// Whether the cluster could not be reached, or has not answered in time. Otherwise it has refused the request, or
+  /// the client has ended it.
+  public boolean isUnavailable() {
+    return code() == GrpcCode.UNAVAILABLE || code() == GrpcCode.DEADLINE_EXCEEDED;
+  }
 }

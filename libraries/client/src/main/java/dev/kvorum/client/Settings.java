@@ -50,8 +50,8 @@ public record Settings(
     return as(Objects.requireNonNull(name, "name"), Objects.requireNonNull(password, "password"));
   }
 
-  /// Like [#user(String, String)], for a password that changes. Each login asks the supplier, which may block. If it
-  /// throws, or the cluster refuses the new password, the client uses the last password that was accepted.
+  /// Like [#user(String, String)], for a password that changes. Each login asks the supplier. If it throws or
+  /// needs more than three seconds, or if the cluster refuses the new password, the client uses the last accepted one.
   public Settings user(String name, Supplier<String> password) {
     Objects.requireNonNull(name, "name");
     return user(() -> name, password);

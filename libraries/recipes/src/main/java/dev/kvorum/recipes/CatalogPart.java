@@ -2,6 +2,7 @@ package dev.kvorum.recipes;
 
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.KeyRange;
+import dev.kvorum.client.RequestException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -24,6 +25,8 @@ final class CatalogPart {
   private final CompletableFuture<Void> firstResult = new CompletableFuture<>();
   private volatile @Nullable Snapshot snapshot;
   private volatile @Nullable Exception loadFailure;
+  /// The file must not hide a wrong login or a missing permission.
+  private volatile boolean wasRefused;
 
   /// @param onChange runs if an earlier answer is out of date, and must not block
   CatalogPart(Etcd etcd, String prefix, Duration gracePeriod, @Nullable SnapshotFile file, Runnable onChange) {
@@ -58,12 +61,12 @@ final class CatalogPart {
 
   boolean isDenied() {
     Exception failure = loadFailure;
-    return !hasKeys() && failure != null && Retry.isDenied(failure);
+    return failure != null && Retry.isDenied(failure) && discovery.whyBehind().isPresent();
   }
 
-  /// The questions to a denied part fail, so no answer of it is out of date.
+  /// A part without instances may lose its permission for good, as when a service is retired.
   Optional<Exception> whyBehind() {
-    return isDenied() ? Optional.empty() : discovery.whyBehind();
+    return isDenied() && isEmpty() ? Optional.empty() : discovery.whyBehind();
   }
 
   private void update(Snapshot next, boolean hasChanged) {
@@ -81,6 +84,7 @@ final class CatalogPart {
 
   private void failed(Exception failure) {
     if (!(failure instanceof InvalidValueException)) {
+      wasRefused |= !(failure instanceof RequestException request && request.isUnavailable());
       useFile();
       loadFailure = failure;
       firstResult.complete(null);
@@ -88,7 +92,7 @@ final class CatalogPart {
   }
 
   private synchronized void useFile() {
-    if (file != null && !hasKeys() && !discovery.isClosed()) {
+    if (file != null && !hasKeys() && !wasRefused && !discovery.isClosed()) {
       file.read(range).ifPresent(saved -> {
         if (discovery.follower.startFrom(saved.snapshot())) {
           discovery.log.warn("the cluster has not answered: using the instances " + saved);

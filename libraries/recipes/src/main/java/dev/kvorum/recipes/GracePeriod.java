@@ -1,27 +1,35 @@
 package dev.kvorum.recipes;
 
-import dev.kvorum.client.Changes;
+import dev.kvorum.client.Bytes;
 import dev.kvorum.client.Event;
 import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.KeyValue;
 import dev.kvorum.client.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// Keeps an outage of etcd from emptying the callers' lists. It stands between a [RangeFollower] of instances and their
-/// users, and changes the snapshots only for some time after an outage or a restore. Thread-safe.
+/// users, and delays two kinds of changes for some time after an outage or a restore. Thread-safe.
 ///
-/// - A key with a lease stays if it vanishes, because its instance may need longer than this caller to reach etcd.
-///   That ends at once if the instance has left on purpose: it has said so, or its lease still exists.
-/// - A key with a lease stays hidden if a restore has brought it back, because its instance is probably gone.
+/// - The deletion of a key with a lease, because its instance may need longer than this caller to reach etcd. The delay
+///   ends if the instance has left on purpose: see [Departures].
+/// - A key with a lease that a restore has brought back, because its instance is probably gone. The delay ends if the
+///   service has no other instance.
+///
+/// Only the time in which the caller is connected counts. A later outage does not extend the delay of a key.
 final class GracePeriod implements RangeFollower.Observer {
   /// A shorter interruption ends no lease, and is common: a member restarts, or a token expires.
   private static final long OUTAGE_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
+  /// Also the time between two reports of a silent server.
+  private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final BackgroundRecipe recipe;
   private final Scheduler scheduler;
@@ -31,8 +39,13 @@ final class GracePeriod implements RangeFollower.Observer {
 
   private Snapshot stored = Snapshot.EMPTY;
   private Snapshot shown = Snapshot.EMPTY;
+  /// The keys in which these two differ, with the end of each delay.
+  private final Map<Bytes, Long> delayed = new HashMap<>();
+  private boolean isFromFile;
   private boolean isInterrupted;
   private long interruptedNanos;
+  /// The sum of the interruptions and silences that are over.
+  private long lostNanos;
   private boolean isRunning;
   private long endNanos;
   /// A key with a later revision was written by an instance that has reached etcd after the outage.
@@ -54,6 +67,17 @@ final class GracePeriod implements RangeFollower.Observer {
     return length;
   }
 
+  /// A clock that runs only while the caller is connected.
+  private long connectedNanos() {
+    return (isInterrupted ? interruptedNanos : scheduler.nanos()) - lostNanos;
+  }
+
+  @Override
+  public synchronized void onEarlierCopy() {
+    isFromFile = true;
+    onInterruption();
+  }
+
   @Override
   public synchronized void onInterruption() {
     if (!isInterrupted) {
@@ -64,30 +88,36 @@ final class GracePeriod implements RangeFollower.Observer {
 
   @Override
   public synchronized void onSilence() {
+    lostNanos += TICK_NANOS;
     startOrExtend();
   }
 
   @Override
   public synchronized void onSnapshot(Snapshot next) {
-    long lastRevision = stored.revision();
-    List<Event> events = isInterrupted || isRunning ? next.changesSince(stored) : List.of();
-    boolean isNewRead = isInterrupted;
-    isInterrupted = false;
-    if (isNewRead && (isLongOutage() || events.stream().anyMatch(event -> isVanished(event) || isRestored(event)))) {
-      startOrExtend();
-    }
-    if (isRunning) {
-      List<KeyValue> kept = apply(isNewRead ? withoutRestored(events) : events, next.revision());
-      departures.check(kept, isNewRead ? lastRevision + 1 : 0);
-    } else {
-      shown = next;
+    if (isInterrupted) {
+      applyNewRead(next);
+    } else if (isRunning) {
+      apply(next, next.changesSince(stored), this::isKept, 0);
     }
     stored = next;
-    users.accept(shown);
+    publish();
   }
 
-  private boolean isLongOutage() {
-    return scheduler.nanos() - interruptedNanos >= OUTAGE_NANOS_MIN;
+  private void applyNewRead(Snapshot next) {
+    long outageNanos = scheduler.nanos() - interruptedNanos;
+    lostNanos += outageNanos;
+    isInterrupted = false;
+    List<Event> events = next.changesSince(stored);
+    if (outageNanos >= OUTAGE_NANOS_MIN || events.stream().anyMatch(event -> isVanished(event) || isRestored(event))) {
+      startOrExtend();
+    }
+    // A file can be old, so it counts only for a service that would have no instance.
+    Set<String> exact = isFromFile ? servicesIn(next) : Set.of();
+    isFromFile = false;
+    if (isRunning) {
+      Predicate<Event> isDelayed = each -> (isKept(each) || isRestored(each)) && !exact.contains(serviceOf(each.key()));
+      apply(next, events, isDelayed, stored.revision() + 1);
+    }
   }
 
   private static boolean isVanished(Event event) {
@@ -98,70 +128,94 @@ final class GracePeriod implements RangeFollower.Observer {
     return key.lease() != 0 && !ServiceCodec.isLeaving(key);
   }
 
+  private boolean isKept(Event event) {
+    return event.kind() == Event.Kind.DELETE
+        && shown.get(event.key()).filter(last -> canReturn(last) && last.modRevision() <= outageRevision).isPresent();
+  }
+
   /// The key is news, although its revision is not.
   private boolean isRestored(Event event) {
     return event.keyValue().lease() != 0 && event.keyValue().modRevision() <= stored.revision();
   }
 
-  /// A restored key is better than no instance, so it is left out only if its service has a known instance.
-  private List<Event> withoutRestored(List<Event> events) {
-    Set<String> services = shown.stream().map(GracePeriod::serviceOf).collect(Collectors.toSet());
-    return events.stream().filter(each -> !isRestored(each) || !services.contains(serviceOf(each.keyValue()))).toList();
-  }
-
-  private static String serviceOf(KeyValue instance) {
-    String key = instance.key().text();
-    return key.substring(0, key.lastIndexOf('/') + 1);
-  }
-
-  /// @return the keys that stay although they are deleted
-  private List<KeyValue> apply(List<Event> events, long revision) {
+  /// @param firstMissed see [Departures#check]
+  private void apply(Snapshot next, List<Event> events, Predicate<Event> isDelayed, long firstMissed) {
     List<KeyValue> kept = new ArrayList<>();
-    List<Event> passed = new ArrayList<>();
+    List<Bytes> passed = new ArrayList<>();
     for (Event event : events) {
-      KeyValue last = shown.get(event.key()).orElse(null);
-      if (event.kind() == Event.Kind.DELETE && last != null && canReturn(last)
-          && last.modRevision() <= outageRevision) {
-        kept.add(last);
+      if (!isDelayed.test(event)) {
+        passed.add(event.key());
       } else {
-        passed.add(event);
+        delayed.putIfAbsent(event.key(), endNanos);
+        shown.get(event.key()).filter(last -> event.kind() == Event.Kind.DELETE).ifPresent(kept::add);
       }
     }
-    shown = shown.with(new Changes(revision, passed));
-    return kept;
+    stored = next;
+    show(passed, firstMissed > 0);
+    departures.check(kept, firstMissed);
+  }
+
+  /// Gives these keys the state that they have in the store.
+  private void show(List<Bytes> keys, boolean hasNewHiddenKeys) {
+    int sizeBefore = shown.size();
+    for (Bytes key : keys) {
+      delayed.remove(key);
+      shown = shown.withKeyOf(stored, key);
+    }
+    if (hasNewHiddenKeys || shown.size() < sizeBefore) {
+      List<Bytes> hidden = delayed.keySet().stream().filter(key -> shown.get(key).isEmpty()).toList();
+      Set<String> served = hidden.isEmpty() ? Set.of() : servicesIn(shown);
+      show(hidden.stream().filter(key -> !served.contains(serviceOf(key))).toList(), false);
+    }
+  }
+
+  private static Set<String> servicesIn(Snapshot instances) {
+    return instances.stream().map(each -> serviceOf(each.key())).collect(Collectors.toSet());
+  }
+
+  private static String serviceOf(Bytes key) {
+    return key.text().substring(0, key.text().lastIndexOf('/') + 1);
+  }
+
+  private void publish() {
+    shown = delayed.isEmpty() ? stored : shown;
+    users.accept(shown);
   }
 
   private synchronized void drop(KeyValue departed) {
-    if (stored.get(departed.key()).isEmpty() && shown.get(departed.key()).isPresent()) {
-      shown = shown.with(new Changes(shown.revision(), List.of(new Event(Event.Kind.DELETE, departed, null))));
-      users.accept(shown);
+    if (delayed.containsKey(departed.key()) && stored.get(departed.key()).isEmpty()) {
+      show(List.of(departed.key()), false);
+      publish();
     }
   }
 
   private void startOrExtend() {
-    endNanos = scheduler.nanos() + lengthNanos;
+    endNanos = connectedNanos() + lengthNanos;
     outageRevision = Math.max(outageRevision, stored.revision());
     if (!isRunning && lengthNanos > 0) {
       isRunning = true;
-      scheduler.after(lengthNanos, this::endIfDue);
+      scheduler.after(TICK_NANOS, this::tick);
     }
   }
 
-  /// No instance is dropped during the next outage.
-  private synchronized void endIfDue() {
+  private synchronized void tick() {
     if (recipe.isClosed() || recipe.etcd.isClosed()) {
       return;
     }
-    long leftNanos = Math.max(endNanos - scheduler.nanos(), isInterrupted ? OUTAGE_NANOS_MIN : 0);
-    if (leftNanos > 0) {
-      scheduler.after(leftNanos, this::endIfDue);
-      return;
+    long now = connectedNanos();
+    List<Bytes> due =
+        delayed.entrySet().stream().filter(each -> now - each.getValue() >= 0).map(Map.Entry::getKey).toList();
+    if (!due.isEmpty()) {
+      show(due, false);
+      publish();
     }
-    isRunning = false;
-    outageRevision = 0;
-    departures.cancel();
-    shown = stored;
-    users.accept(shown);
+    isRunning = now - endNanos < 0 || !delayed.isEmpty();
+    if (isRunning) {
+      scheduler.after(TICK_NANOS, this::tick);
+    } else {
+      outageRevision = 0;
+      departures.cancel();
+    }
   }
 
   synchronized void close() {

@@ -57,7 +57,7 @@ public final class PrefixCache extends BackgroundRecipe implements Follower {
   /// Like [#open(Etcd, String)], for up to 128 small ranges. Each change leads to one read of all ranges.
   ///
   /// A range that the user may not read is no error. It keeps its last keys, is among the [#deniedRanges], and is
-  /// followed when the permission is there. If that range was read before, the cache is behind meanwhile.
+  /// followed when the permission is there. If that range has keys, the cache is behind meanwhile.
   public static PrefixCache open(Etcd etcd, List<KeyRange> ranges) {
     PrefixCache cache = new PrefixCache(etcd, ranges);
     cache.startOrClose(cache.follower::load);

@@ -19,8 +19,6 @@ import dev.kvorum.client.rpc.Deadline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -38,12 +36,15 @@ final class RangeFollower implements Follower {
     /// The next snapshot is from a new read, and need not continue the history of the last one.
     default void onInterruption() {}
 
+    /// The last snapshot is not from the cluster.
+    default void onEarlierCopy() {}
+
     /// See [WatchListener#onSilence].
     default void onSilence() {}
   }
 
   private static final int PAGE_KEYS = 10_000;
-  /// How often a range is tried that the user has never been allowed to read. That may be its normal state.
+  /// How often denied ranges are tried if none has keys. That may be their normal state.
   private static final long DENIED_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final BackgroundRecipe recipe;
@@ -53,8 +54,6 @@ final class RangeFollower implements Follower {
   private final Observer observer;
   private final RetryingTask update;
   private final long createdNanos;
-  /// The ranges that have been read, or that have keys from elsewhere.
-  private final Set<KeyRange> known = ConcurrentHashMap.newKeySet();
   private volatile List<KeyRange> denied = List.of();
   private volatile Snapshot snapshot = Snapshot.EMPTY;
   private volatile boolean hasLoaded;
@@ -101,9 +100,8 @@ final class RangeFollower implements Follower {
     if (hasLoaded) {
       return false;
     }
-    ranges.stream().filter(range -> !earlier.keysIn(range).isEmpty()).forEach(known::add);
     publish(earlier);
-    observer.onInterruption();
+    observer.onEarlierCopy();
     return true;
   }
 
@@ -177,11 +175,10 @@ final class RangeFollower implements Follower {
   }
 
   private synchronized void finishLoad(RangeWatches opened, Snapshot read) {
-    known.addAll(opened.ranges());
     denied = ranges.stream().filter(range -> !opened.ranges().contains(range)).toList();
     hasLoaded = true;
     publish(read);
-    List<Bytes> lost = denied.stream().filter(known::contains).map(KeyRange::key).toList();
+    List<Bytes> lost = denied.stream().filter(range -> !read.keysIn(range).isEmpty()).map(KeyRange::key).toList();
     if (lost.isEmpty()) {
       recipe.failures.clear(this);
     } else {
@@ -246,11 +243,10 @@ final class RangeFollower implements Follower {
     observer.onSnapshot(next);
   }
 
-  private void restart(RangeWatches current, Exception reason) {
+  /// Under the monitor, so that the next load ends after all of this.
+  private synchronized void restart(RangeWatches current, Exception reason) {
     if (current.close()) {
-      synchronized (this) {
-        observer.onInterruption();
-      }
+      observer.onInterruption();
       update.failed(reason);
     }
   }

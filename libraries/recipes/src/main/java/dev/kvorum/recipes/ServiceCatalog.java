@@ -59,24 +59,31 @@ public final class ServiceCatalog implements Follower, AutoCloseable {
       return own.ask(index -> index.instancesIn(""));
     }
     if (all != null && all.hasKeys()) {
+      if (own == null && all.isDenied()) {
+        partOf(service, directory); // the user may still read this service
+      }
       return all.ask(index -> index.instancesIn(directory));
     }
     return follow(service, directory);
   }
 
   private synchronized CompletableFuture<List<ServiceInstance>> follow(String service, String directory) {
-    requireOpen();
     if (!prefix.isEmpty() && services.size() >= SEPARATE_SERVICES_MAX && !services.containsKey(service)
         && !root().isDenied()) {
       return root()
           .ask(index -> index.instancesIn(directory))
           .exceptionallyCompose(e -> root().isDenied() ? instances(service) : CompletableFuture.failedFuture(e));
     }
+    CatalogPart part = partOf(service, directory);
+    return part.ask(index -> index.instancesIn("")).whenComplete((list, e) -> forgetIf(e != null, service, part));
+  }
+
+  private synchronized CatalogPart partOf(String service, String directory) {
+    requireOpen();
     if (services.size() >= SERVICES_MAX) {
       services.forEach((name, part) -> forgetIf(part.isEmpty(), name, part));
     }
-    CatalogPart part = services.computeIfAbsent(service, name -> newPart(prefix + directory));
-    return part.ask(index -> index.instancesIn("")).whenComplete((list, e) -> forgetIf(e != null, service, part));
+    return services.computeIfAbsent(service, name -> newPart(prefix + directory));
   }
 
   private void forgetIf(boolean isDue, String service, CatalogPart part) {

@@ -80,6 +80,12 @@ public final class Snapshot implements Iterable<KeyValue> {
     return new Snapshot(changes.revision(), next);
   }
 
+  /// Takes one key, or its absence, and the revision from `other`.
+  Snapshot withKeyOf(Snapshot other, Bytes key) {
+    KeyValue entry = KeyTree.get(other.tree, key);
+    return new Snapshot(other.revision, entry == null ? KeyTree.remove(tree, key) : KeyTree.put(tree, entry));
+  }
+
   List<Event> changesSince(Snapshot earlier) {
     return TreeCursor.differences(earlier.tree, tree, revision);
   }

@@ -1,6 +1,5 @@
 package dev.kvorum.spring;
 
-import dev.kvorum.api.GrpcCode;
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.RequestException;
 import dev.kvorum.recipes.PrefixCache;
@@ -18,24 +17,17 @@ final class FirstRead {
   private final List<String> fileWarnings = new ArrayList<>();
   private final Consumer<String> warnings;
   private final Imports imports;
-  private final List<Import> required;
   private final boolean needsEtcd;
 
   FirstRead(ConfigurableEnvironment environment, ClientFactory clients, Consumer<String> warnings) {
     EtcdProperties properties = EtcdProperties.of(environment);
     List<Import> all =
         ImportMarker.locationsIn(environment).stream().map(each -> each.resolve(properties.config())).toList();
-    boolean areAllOptional = "ignore".equalsIgnoreCase(environment.getProperty("spring.config.on-not-found"));
     SnapshotFile file = properties.openCacheFile(warnings.andThen(fileWarnings::add)).orElse(null);
     this.environment = environment;
     this.warnings = warnings;
     this.imports = new Imports(clients, all, file, environment);
-    this.required =
-        all.stream()
-            .filter(each -> !areAllOptional && !each.location().declared().isOptional())
-            .filter(each -> each.location().profile() == null)
-            .toList();
-    this.needsEtcd = !required.isEmpty() || properties.config().failFast();
+    this.needsEtcd = !imports.required().isEmpty() || properties.config().failFast();
   }
 
   Imports run() {
@@ -65,8 +57,9 @@ final class FirstRead {
   }
 
   private void startWithoutEtcd(RequestException cause) {
-    String message = imports.failureText((required.isEmpty() ? imports.all() : required).get(0), cause.getMessage());
-    if (cause.code() != GrpcCode.UNAVAILABLE && cause.code() != GrpcCode.DEADLINE_EXCEEDED) {
+    Import first = (imports.required().isEmpty() ? imports.all() : imports.required()).get(0);
+    String message = imports.failureText(first, cause.getMessage());
+    if (!cause.isUnavailable()) {
       throw new IllegalStateException(message, cause);
     }
     SnapshotFile.Saved saved = imports.file().flatMap(file -> file.read(imports.ranges())).orElse(null);
@@ -83,11 +76,9 @@ final class FirstRead {
   }
 
   private void apply(Snapshot snapshot) {
-    for (Import imported : required) {
-      if (snapshot.keysIn(imported.range()).isEmpty()) {
-        throw new ConfigDataLocationNotFoundException(imported.location().declared());
-      }
-    }
+    imports.missingIn(snapshot).ifPresent(missing -> {
+      throw new ConfigDataLocationNotFoundException(missing.location().declared());
+    });
     imports.apply(snapshot, environment, warnings);
     if (!imports.invalid().isEmpty()) {
       throw imports.invalid().get(0);

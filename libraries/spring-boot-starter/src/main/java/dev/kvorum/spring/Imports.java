@@ -26,6 +26,7 @@ final class Imports {
 
   private final ClientFactory clients;
   private final List<Import> all;
+  private final List<Import> required;
   private final @Nullable SnapshotFile file;
   private final Map<Import, Parsed> parsed = new LinkedHashMap<>();
   private final ImportedProperties properties = new ImportedProperties();
@@ -34,8 +35,14 @@ final class Imports {
 
   /// Adds an empty property source for each import.
   Imports(ClientFactory clients, List<Import> all, @Nullable SnapshotFile file, ConfigurableEnvironment environment) {
+    boolean areAllOptional = "ignore".equalsIgnoreCase(environment.getProperty("spring.config.on-not-found"));
     this.clients = clients;
     this.all = all;
+    this.required =
+        all.stream()
+            .filter(each -> !areAllOptional && !each.location().declared().isOptional())
+            .filter(each -> each.location().profile() == null)
+            .toList();
     this.file = file;
     all.forEach(imported -> parsed.put(imported, new Parsed(List.of(), List.of(), null)));
     publish(environment);
@@ -48,6 +55,15 @@ final class Imports {
 
   List<Import> all() {
     return all;
+  }
+
+  /// Those without whose keys a start fails.
+  List<Import> required() {
+    return required;
+  }
+
+  Optional<Import> missingIn(Snapshot snapshot) {
+    return required.stream().filter(imported -> snapshot.keysIn(imported.range()).isEmpty()).findFirst();
   }
 
   List<KeyRange> ranges() {
@@ -90,7 +106,7 @@ final class Imports {
 
   /// Saves the applied keys in the file, unless a start with them would fail.
   synchronized void save() {
-    if (file != null && invalid.isEmpty()) {
+    if (file != null && invalid.isEmpty() && missingIn(applied).isEmpty()) {
       file.save(ranges(), applied);
     }
   }

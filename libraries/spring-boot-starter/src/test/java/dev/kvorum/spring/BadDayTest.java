@@ -5,10 +5,8 @@ import static dev.kvorum.spring.TestApplication.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.kvorum.client.Delete;
 import dev.kvorum.client.Etcd;
-import dev.kvorum.client.Put;
-import dev.kvorum.client.Txn;
+import dev.kvorum.client.KeyRange;
 import dev.kvorum.junit.EtcdCluster;
 import dev.kvorum.junit.EtcdMember;
 import dev.kvorum.junit.EtcdTest;
@@ -98,8 +96,10 @@ class BadDayTest {
       app.nextChange();
       member.client().keys().put("app/spring.profiles.active", "invalid");
       Await.until("the invalid key", () -> !app.bean(Imports.class).invalid().isEmpty());
+      member.client().keys().delete(KeyRange.prefix("app/"));
+      app.nextChange();
     }
-    member.client().keys().run(Txn.of(Put.of("app/a", "3"), Delete.of("app/spring.profiles.active")));
+    member.client().keys().put("app/a", "3");
     member.kill();
     try (var app = start(cluster, IMPORT, file, "etcd.timeout=500ms")) {
       assertThat(app.property("a")).isEqualTo("2");

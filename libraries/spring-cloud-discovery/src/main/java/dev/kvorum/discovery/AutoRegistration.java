@@ -1,5 +1,6 @@
 package dev.kvorum.discovery;
 
+import dev.kvorum.client.RequestException;
 import dev.kvorum.client.Scheduler;
 import dev.kvorum.spring.EtcdPropertiesChangedEvent;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +29,7 @@ final class AutoRegistration implements AutoServiceRegistration, SmartApplicatio
   private final EtcdServiceRegistry registry;
   private final ApplicationRegistration registration;
   private final DiscoveryProperties properties;
-  private final boolean failsFast;
+  private final boolean startsInOutage;
   private volatile boolean isReady;
   private volatile boolean isRunning;
   private volatile boolean wasRegistered;
@@ -39,13 +40,13 @@ final class AutoRegistration implements AutoServiceRegistration, SmartApplicatio
       EtcdServiceRegistry registry,
       ApplicationRegistration registration,
       DiscoveryProperties properties,
-      boolean failsFast) {
+      boolean startsInOutage) {
     this.context = context;
     this.scheduler = scheduler;
     this.registry = registry;
     this.registration = registration;
     this.properties = properties;
-    this.failsFast = failsFast;
+    this.startsInOutage = startsInOutage;
   }
 
   @Override
@@ -65,8 +66,8 @@ final class AutoRegistration implements AutoServiceRegistration, SmartApplicatio
       stop();
     } else if (event instanceof AvailabilityChangeEvent<?> change && change.getState() instanceof ReadinessState) {
       isReady = change.getState() == ReadinessState.ACCEPTING_TRAFFIC;
-      if (isReady && !wasRegistered && failsFast) {
-        update();
+      if (isReady && !wasRegistered && properties.failFast()) {
+        updateOrFail();
       } else {
         scheduler.run(this::updateOrWarn);
       }
@@ -121,6 +122,17 @@ final class AutoRegistration implements AutoServiceRegistration, SmartApplicatio
       }
     } catch (RuntimeException e) {
       LOG.warn("Keeping the registered metadata: " + e.getMessage());
+    }
+  }
+
+  private void updateOrFail() {
+    try {
+      update();
+    } catch (IllegalStateException e) {
+      if (!(startsInOutage && e.getCause() instanceof RequestException cause && cause.isUnavailable())) {
+        throw e;
+      }
+      LOG.warn(e.getMessage());
     }
   }
 

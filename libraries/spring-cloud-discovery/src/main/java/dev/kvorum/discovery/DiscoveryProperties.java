@@ -15,7 +15,7 @@ import org.springframework.util.Assert;
 /// @param root Prefix of the keys of all services.
 /// @param order Position of etcd among several discovery clients. The lowest is asked first.
 /// @param register Whether this application registers itself.
-/// @param failFast Whether the start fails if the application cannot register. True unless etcd.cache-file is set.
+/// @param failFast Whether the start fails if the application cannot register, except in an outage with a cache file.
 /// @param serviceName Name of this service. The default is spring.application.name.
 /// @param normalizeServiceName Whether to spell that name as Consul does, with a hyphen for all but letters and digits.
 /// @param instanceId ID of this instance within its service. The default is its host and port.
@@ -35,7 +35,7 @@ record DiscoveryProperties(
     @DefaultValue("services") String root,
     @DefaultValue("0") int order,
     @DefaultValue("true") boolean register,
-    @Nullable Boolean failFast,
+    @DefaultValue("true") boolean failFast,
     @Nullable String serviceName,
     @DefaultValue("false") boolean normalizeServiceName,
     @Nullable String instanceId,

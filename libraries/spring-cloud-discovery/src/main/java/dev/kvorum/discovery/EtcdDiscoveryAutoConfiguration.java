@@ -4,7 +4,6 @@ import dev.kvorum.client.Etcd;
 import dev.kvorum.recipes.ServiceCatalog;
 import dev.kvorum.recipes.SnapshotFile;
 import dev.kvorum.spring.EtcdAutoConfiguration;
-import java.util.Objects;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -94,8 +93,8 @@ public final class EtcdDiscoveryAutoConfiguration {
       ApplicationRegistration registration,
       DiscoveryProperties properties,
       @Qualifier(CACHE_FILE) ObjectProvider<SnapshotFile> file) {
-    boolean failsFast = Objects.requireNonNullElse(properties.failFast(), file.getIfUnique() == null);
-    return new AutoRegistration(context, etcd.scheduler(), registry, registration, properties, failsFast);
+    boolean startsInOutage = file.getIfUnique() != null;
+    return new AutoRegistration(context, etcd.scheduler(), registry, registration, properties, startsInOutage);
   }
 
   @Configuration(proxyBeanMethods = false)

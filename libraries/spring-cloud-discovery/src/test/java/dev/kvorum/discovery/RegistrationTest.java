@@ -173,11 +173,15 @@ class RegistrationTest {
       assertThat(app.getBean(DiscoveryClient.class).getInstances("prices")).hasSize(1);
     }
     member.kill();
-    try (var app = start(member, WEB_SERVER, file)) {
+    try (var app = start(member, WEB_SERVER, file, "etcd.timeout=500ms")) {
       assertThat(app.getBean(LoadBalancerClient.class).choose("prices").getHost()).isEqualTo("h");
       member.restart();
       Await.until("the registration", () -> records().size() == 2);
     }
+    etcd.users().add("root", "secret");
+    etcd.users().grantRole("root", "root");
+    etcd.users().enableAuth();
+    assertThatThrownBy(() -> start(member, WEB_SERVER, file)).hasMessageContaining("Cannot register");
   }
 
   @Test

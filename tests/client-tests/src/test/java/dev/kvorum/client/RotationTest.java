@@ -9,6 +9,7 @@ import dev.kvorum.testing.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -73,6 +74,16 @@ class RotationTest {
     password.set(sealed);
     users.changePassword("app", "first");
     assertThat(app.keys().get("a")).isPresent();
+  }
+
+  @Test
+  void aSupplierThatHangsOnlyDelaysTheLogin() {
+    CompletableFuture<String> late = new CompletableFuture<>();
+    app.keys().put("a", "1");
+    password.set(late::join);
+    users.changePassword("app", "first");
+    assertThat(app.keys().get("a")).isPresent();
+    late.complete("first");
   }
 
   @Test

@@ -94,7 +94,17 @@ class GracePeriodTest {
   }
 
   @Test
-  void theNextOutageExtendsThePeriod() {
+  void repeatedOutagesDoNotKeepADeadInstanceForEver() {
+    put("a", 10);
+    for (int i = 0; i < 4; i++) {
+      outage(3);
+      advance(10);
+    }
+    assertThat(ids()).isEmpty();
+  }
+
+  @Test
+  void theTimeOfTheNextOutageDoesNotCount() {
     put("a", 10);
     outage(15);
     outage(100);
@@ -150,7 +160,7 @@ class GracePeriodTest {
       copy(data, backup);
       member.restart();
       old.close();
-      ServiceRegistration.register(single.newClient(), "orders", "new:1");
+      ServiceRegistration added = ServiceRegistration.register(single.newClient(), "orders", "new:1");
       List<List<ServiceInstance>> lists = new CopyOnWriteArrayList<>();
       ServiceDiscovery.open(single.newClient(), "orders").addListener(lists::add);
 
@@ -159,9 +169,14 @@ class GracePeriodTest {
       Files.move(backup, data);
       member.restart();
       assertThat(single.client().keys().get("orders/old:1")).isPresent();
-      single.clock().advance(Duration.ofMinutes(1));
-
+      single.clock().advance(Duration.ofSeconds(5));
       assertThat(lists).containsExactly(List.of(ServiceInstance.of("new:1")));
+
+      added.close();
+      single.clock().advance(Duration.ofSeconds(1));
+      assertThat(lists.getLast()).as("without another instance").containsExactly(ServiceInstance.of("old:1"));
+      single.clock().advance(Duration.ofMinutes(1));
+      assertThat(lists.getLast()).isEmpty();
     }
   }
 

@@ -90,12 +90,14 @@ class PrefixCacheTest extends RecipeFixture {
 
   @Test
   void aRangeWithoutPermissionKeepsItsKeysAndReturnsWithThePermission() {
-    Etcd app = restrictTo("a/", "b/");
+    Etcd app = restrictTo("a/", "b/", "empty/");
     Etcd root = cluster.newClient("root", "secret");
     root.keys().run(Txn.of(Put.of("a/1", "1"), Put.of("b/1", "1"), Put.of("c/1", "1")));
-    PrefixCache cache = PrefixCache.open(app, Stream.of("a/", "b/", "c/").map(KeyRange::prefix).toList());
+    PrefixCache cache = PrefixCache.open(app, Stream.of("a/", "b/", "c/", "empty/").map(KeyRange::prefix).toList());
+    root.users().revokeRole("app", "empty/");
+    root.keys().put("a/1", "1");
     advance(5);
-    assertThat(cache.deniedRanges()).containsExactly(KeyRange.prefix("c/"));
+    assertThat(cache.deniedRanges()).containsExactly(KeyRange.prefix("c/"), KeyRange.prefix("empty/"));
     assertThat(cache.whyBehind()).isEmpty();
 
     root.users().revokeRole("app", "b/");

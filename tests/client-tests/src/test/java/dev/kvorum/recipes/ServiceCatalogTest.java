@@ -2,7 +2,10 @@ package dev.kvorum.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.client.Bytes;
 import dev.kvorum.client.Etcd;
+import dev.kvorum.client.KeyRange;
+import dev.kvorum.client.KeyValue;
 import dev.kvorum.client.Put;
 import dev.kvorum.client.RequestException;
 import java.nio.file.Path;
@@ -87,6 +90,50 @@ class ServiceCatalogTest extends RecipeFixture {
     assertThat(denied.exceptionNow()).hasMessageContaining("permission denied");
     advance(5);
     assertThat(catalog.whyBehind()).isEmpty();
+  }
+
+  @Test
+  void aServiceIsFollowedAfterTheUserHasLostTheRootAndKeptAfterItIsDeniedToo() {
+    List.of("s/a/1", "s/b/1").forEach(key -> put(key, "old:1"));
+    Etcd app = restrictTo("s/", "s/a/");
+    Etcd root = cluster.newClient("root", "secret");
+    ServiceCatalog catalog = catalog(app, "s", null);
+    ServiceCatalog ofRetired = catalog(app, "s", null);
+    answer(catalog.names());
+    answer(ofRetired.instances("retired"));
+    root.users().revokeRole("app", "s/");
+    member.stop();
+    member.restart();
+    root.keys().put("s/a/1", "{\"Addr\":\"new:1\"}");
+    for (int i = 0; i < 2; i++) {
+      advance(5);
+      assertThat(catalog.instances("b").resultNow()).hasSize(1);
+      assertThat(catalog.instances("a").resultNow().getFirst().address()).isEqualTo(i == 0 ? "old:1" : "new:1");
+    }
+    assertThat(catalog.whyBehind().orElseThrow()).hasMessageContaining("permission denied");
+    assertThat(ofRetired.whyBehind()).isEmpty();
+  }
+
+  @Test
+  void aFileAddsNoInstanceToAServiceThatHasOneAndHidesNoRefusal(@TempDir Path directory) {
+    try (SnapshotFile file = SnapshotFile.open(directory.resolve("cache"), "", Assertions::fail)) {
+      Bytes value = Bytes.of("{\"Addr\":\"h:1\"}");
+      KeyValue gone = new KeyValue(Bytes.of("s/a/gone"), value, 1, 1, 1, 7);
+      file.save(List.of(KeyRange.prefix("s/")), Snapshot.of(1, List.of(gone)));
+      put("s/a/live", "h:2");
+      member.kill();
+      ServiceCatalog late = catalog(etcd, "s", file);
+      late.instances("a");
+      advance(5);
+      member.restart();
+      advance(3);
+      assertThat(late.instances("a").resultNow()).extracting(ServiceInstance::id).containsExactly("live");
+
+      ServiceCatalog denied = catalog(restrictTo("other/"), "s", file);
+      denied.names();
+      advance(5);
+      assertThat(denied.names().exceptionNow()).hasMessageContaining("permission denied");
+    }
   }
 
   @Test

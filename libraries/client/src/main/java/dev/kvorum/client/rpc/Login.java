@@ -7,7 +7,10 @@ import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// The token that calls carry, and the login that gets it. Guarded by the cluster's lock.
@@ -19,6 +22,7 @@ final class Login {
   private static final long TIMEOUT_SECONDS_MAX = 48;
   /// During the pause after a refusal, the source is asked this often for another password.
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final int FETCHES_MAX = 8;
 
   private final Cluster cluster;
   private final @Nullable Credentials credentials;
@@ -26,6 +30,8 @@ final class Login {
   /// Null while there is to be one; empty when none is needed.
   private @Nullable String token;
   private boolean asking;
+  /// The calls of the source that have not returned.
+  private int fetches;
   private String lastFailure = "";
   private long timeoutSeconds = TIMEOUT_SECONDS_MIN;
 
@@ -77,18 +83,34 @@ final class Login {
       send(password);
     } else if (credentials instanceof Credentials.Supplied supplied) {
       asking = true;
-      cluster.tell(false, () -> fetch(supplied));
+      fetch(supplied);
     }
   }
 
-  /// Without the lock, because the source is code of the application.
+  /// The source is code of the application, so it runs without the lock, and may never return.
   private void fetch(Credentials.Supplied supplied) {
-    try {
-      Credentials.Password password = supplied.source().get();
-      locked(() -> send(password));
-    } catch (RuntimeException | Error e) {
-      locked(() -> sourceFailed(e));
+    if (fetches == FETCHES_MAX) {
+      sourceFailed(new TimeoutException("the earlier calls of the supplier have not returned"));
+      return;
     }
+    fetches++;
+    long seconds = choice.accepted() == null ? TIMEOUT_SECONDS_MAX : TIMEOUT_SECONDS_MIN;
+    CompletableFuture<Credentials.Password> result = new CompletableFuture<>();
+    Runnable expire = () -> result.completeExceptionally(new TimeoutException("no result in " + seconds + " s"));
+    Future<?> limit = cluster.after(TimeUnit.SECONDS.toNanos(seconds), expire);
+    result.whenComplete((password, failure) -> {
+      limit.cancel(false);
+      locked(failure == null ? () -> send(password) : () -> sourceFailed(failure));
+    });
+    cluster.tell(false, () -> {
+      try {
+        result.complete(supplied.source().get());
+      } catch (RuntimeException | Error e) {
+        result.completeExceptionally(e);
+      } finally {
+        locked(() -> fetches--);
+      }
+    });
   }
 
   private void sourceFailed(Throwable failure) {
