@@ -25,7 +25,7 @@ import org.springframework.util.Assert;
 /// @param port Port to register. The default is that of the web server.
 /// @param scheme Scheme for calls to this instance, http or https. The default follows server.ssl.
 /// @param instanceZone Zone of this instance. The default is spring.cloud.loadbalancer.zone.
-/// @param metadata Metadata to register. It follows a change of the properties.
+/// @param metadata Metadata to register.
 /// @param ttl Time after which etcd removes an instance that has died.
 /// @param shutdownDelay Time between the end of the registration and the shutdown, in which callers learn of it.
 /// @param gracePeriod Time after an outage or a restore of etcd in which this caller keeps instances that have expired.
