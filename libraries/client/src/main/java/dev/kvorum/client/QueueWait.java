@@ -1,6 +1,5 @@
 package dev.kvorum.client;
 
-import dev.kvorum.api.GrpcCode;
 import dev.kvorum.client.LockQueue.Position;
 import dev.kvorum.client.rpc.Backoff;
 import dev.kvorum.client.rpc.Deadline;
@@ -92,7 +91,7 @@ final class QueueWait {
       try {
         return read(keys.within(Duration.ofNanos(timeoutNanos)));
       } catch (NotDoneException e) {
-        if (e.code() != GrpcCode.UNAVAILABLE && e.code() != GrpcCode.DEADLINE_EXCEEDED) {
+        if (!e.isUnavailable()) {
           throw e;
         }
       }

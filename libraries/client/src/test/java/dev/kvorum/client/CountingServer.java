@@ -74,12 +74,7 @@ final class CountingServer implements Calls {
 
   @Override
   public CallStream open(String method, CallOptions options) {
-    throw new UnsupportedOperationException(method);
-  }
-
-  @Override
-  public boolean renewToken(String refusal) {
-    return false;
+    throw new AssertionError("a paged read must open no stream, but has opened " + method);
   }
 
   @Override

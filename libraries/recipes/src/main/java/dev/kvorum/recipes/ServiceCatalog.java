@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// completed futures. A first question fails if the cluster refuses, or does not answer in time.
 public final class ServiceCatalog implements Follower, AutoCloseable {
   /// Beyond this number of services, the root is followed.
-  static final int SEPARATE_SERVICES_MAX = 32;
+  private static final int SEPARATE_SERVICES_MAX = 32;
   /// From this number on, services without instances are forgotten, because names can come from requests.
   static final int SERVICES_MAX = 1_000;
 
@@ -28,7 +28,7 @@ public final class ServiceCatalog implements Follower, AutoCloseable {
   private final Duration gracePeriod;
   private final @Nullable SnapshotFile file;
   private final Listeners<Boolean> listeners;
-  /// Changed under the monitor of this object, as the next field is.
+  /// Parts are added under the monitor of this object, so that [#close] misses none.
   private final Map<String, CatalogPart> services = new ConcurrentHashMap<>();
   private volatile @Nullable CatalogPart root;
   private volatile boolean isClosed;

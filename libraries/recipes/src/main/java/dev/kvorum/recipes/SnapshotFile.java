@@ -33,7 +33,7 @@ import java.util.function.Consumer;
 /// can read it. A file that cannot be read or written causes only a warning.
 public final class SnapshotFile implements AutoCloseable {
   private static final long WRITE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-  /// A range of an earlier run leaves the file when no run has saved it for this long.
+  /// A range that this process neither reads nor saves is dropped from the file at this age.
   private static final Duration UNUSED_MAX = Duration.ofDays(30);
 
   /// Keys from the file. The text says where they are from, and how old they are.

@@ -1,6 +1,5 @@
 package dev.kvorum.recipes;
 
-import dev.kvorum.api.GrpcCode;
 import dev.kvorum.client.Bytes;
 import dev.kvorum.client.Condition;
 import dev.kvorum.client.Etcd;
@@ -110,7 +109,7 @@ public final class WorkQueue {
     try (ItemSearch search = new ItemSearch(etcd, keys, ttl, this::logForeignKey)) {
       return Retry.until(timeout, etcd, log, search);
     } catch (RequestException e) {
-      if (e.code() == GrpcCode.PERMISSION_DENIED) {
+      if (Retry.isDenied(e)) {
         log.warn("a consumer must read and write the prefixes " + keys.items().key() + " and " + keys.claims().key());
       }
       throw e;

@@ -1,6 +1,5 @@
 package dev.kvorum.spring;
 
-import java.util.function.Consumer;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
@@ -42,7 +41,7 @@ final class ImportReader implements SmartApplicationListener {
       ConfigurableEnvironment environment = prepared.getEnvironment();
       ImportedProperties.removeFrom(environment);
       boolean isDue = hasImports(environment) && !environment.containsProperty(DEFERRED);
-      unregistered = isDue ? read(environment, ClientFactory.of(environment), log::warn) : null;
+      unregistered = isDue ? new FirstRead(environment, ClientFactory.of(environment), log::warn).run() : null;
     } else if (event instanceof ApplicationContextInitializedEvent initialized && unregistered != null) {
       log.replayTo(ImportReader.class);
       initialized.getApplicationContext().getBeanFactory().registerSingleton(BEAN, unregistered);
@@ -54,16 +53,12 @@ final class ImportReader implements SmartApplicationListener {
     ConfigurableEnvironment environment = context.getEnvironment();
     if (hasImports(environment)) {
       ClientFactory clients = ClientFactory.of(EtcdProperties.of(environment), details);
-      Imports imports = read(environment, clients, LogFactory.getLog(ImportReader.class)::warn);
+      Imports imports = new FirstRead(environment, clients, LogFactory.getLog(ImportReader.class)::warn).run();
       context.getBeanFactory().registerSingleton(BEAN, imports);
     }
   }
 
   static boolean hasImports(ConfigurableEnvironment environment) {
     return !ImportMarker.locationsIn(environment).isEmpty() && EtcdEnabled.in(environment);
-  }
-
-  private static Imports read(ConfigurableEnvironment environment, ClientFactory clients, Consumer<String> warnings) {
-    return new FirstRead(environment, clients, warnings).run();
   }
 }
