@@ -1,6 +1,7 @@
 package dev.kvorum.spring;
 
 import dev.kvorum.client.Etcd;
+import dev.kvorum.client.rpc.Deadline;
 import dev.kvorum.recipes.Follower;
 import dev.kvorum.recipes.InvalidValueException;
 import dev.kvorum.recipes.PrefixCache;
@@ -38,6 +39,8 @@ final class EnvironmentUpdater implements SmartLifecycle, Follower, AutoCloseabl
   private volatile @Nullable PrefixCache cache;
   /// What the cache has until its first read.
   private Snapshot earlier = Snapshot.EMPTY;
+  /// Set while the application's beans and listeners take a change, and later changes wait.
+  private volatile @Nullable Deadline changeDeadline;
   private volatile boolean isRunning;
 
   /// @param imports null if there is nothing to follow
@@ -63,11 +66,19 @@ final class EnvironmentUpdater implements SmartLifecycle, Follower, AutoCloseabl
     isRunning = true;
     Imports followed = imports;
     if (followed != null && cache == null) {
-      etcd = followed.connect();
+      Etcd client = followed.connect();
+      etcd = client;
       earlier = followed.applied();
-      PrefixCache started = PrefixCache.start(etcd, followed.ranges(), earlier);
+      PrefixCache started = PrefixCache.start(client, followed.ranges(), earlier);
       cache = started;
-      started.addListener((snapshot, events) -> announce(apply(started, followed, snapshot)));
+      started.addListener((snapshot, events) -> {
+        changeDeadline = client.scheduler().deadline(client.timeout());
+        try {
+          announce(apply(started, followed, snapshot));
+        } finally {
+          changeDeadline = null;
+        }
+      });
     }
   }
 
@@ -99,7 +110,13 @@ final class EnvironmentUpdater implements SmartLifecycle, Follower, AutoCloseabl
     PrefixCache running = cache;
     return imports == null || running == null
         ? Optional.empty()
-        : running.whyBehind().or(() -> imports.refusalIn(running));
+        : running.whyBehind().or(() -> imports.refusalIn(running)).or(this::blockedChange);
+  }
+
+  private Optional<Exception> blockedChange() {
+    return Optional.ofNullable(changeDeadline)
+        .filter(Deadline::hasPassed)
+        .map(passed -> new IllegalStateException("the refresh after a change has not ended within etcd.timeout"));
   }
 
   private Optional<Exception> failure() {

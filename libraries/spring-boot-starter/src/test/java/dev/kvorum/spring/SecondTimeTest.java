@@ -9,11 +9,13 @@ import dev.kvorum.client.Put;
 import dev.kvorum.client.Txn;
 import dev.kvorum.junit.EtcdMember;
 import dev.kvorum.junit.EtcdTest;
+import dev.kvorum.recipes.Follower;
 import dev.kvorum.testing.Await;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -57,7 +59,11 @@ class SecondTimeTest {
   }
 
   private static TestApplication startCloud(EtcdMember member) {
-    return start(member.endpoint(), context -> context.registerBean(Cloud.class), IMPORT);
+    return startCloud(member, "15s");
+  }
+
+  private static TestApplication startCloud(EtcdMember member, String timeout) {
+    return start(member.endpoint(), context -> context.registerBean(Cloud.class), IMPORT, "etcd.timeout=" + timeout);
   }
 
   /// As Spring Cloud's restart endpoint does it.
@@ -97,6 +103,27 @@ class SecondTimeTest {
         etcd.keys().put("app/" + name, "1");
         assertThat(app.nextChange()).containsExactly(name);
       }
+    }
+  }
+
+  @Test
+  void aListenerThatBlocksIsReportedUntilItReturns(EtcdMember member, Etcd etcd) throws Exception {
+    CompletableFuture<Void> release = new CompletableFuture<>();
+    try (var app = startCloud(member, "1s")) {
+      Follower imports = app.bean(Follower.class);
+      app.context().addApplicationListener(event -> {
+        if (event instanceof EnvironmentChangeEvent) {
+          release.join();
+        }
+      });
+      try {
+        etcd.keys().put("app/a", "1");
+        Await.until("the report", () -> imports.whyBehind().toString().contains("has not ended"));
+        etcd.keys().put("app/b", "1");
+      } finally {
+        release.complete(null);
+      }
+      Await.until("the next change", () -> "1".equals(app.property("b")) && imports.whyBehind().isEmpty());
     }
   }
 
