@@ -59,6 +59,10 @@ final class PageRanges {
     return range;
   }
 
+  long keysRead() {
+    return keysRead;
+  }
+
   /// @param response to the request for [#next]
   /// @return whether there are more keys
   boolean advance(GetResult response) {

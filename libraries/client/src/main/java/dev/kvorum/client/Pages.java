@@ -29,7 +29,6 @@ final class Pages implements Iterator<GetResult> {
   /// 0 before the first response.
   private long revision;
   private long count;
-  private long keysRead;
   private boolean more = true;
 
   Pages(Keys keys, Get get, int pageSize) {
@@ -45,7 +44,7 @@ final class Pages implements Iterator<GetResult> {
   }
 
   private long keysUntilLimit() {
-    return get.limit() > 0 ? get.limit() - keysRead : Long.MAX_VALUE;
+    return get.limit() > 0 ? get.limit() - ranges.keysRead() : Long.MAX_VALUE;
   }
 
   @Override
@@ -90,7 +89,6 @@ final class Pages implements Iterator<GetResult> {
     }
     page.addAll(found);
     pageBytes += bytes;
-    keysRead += found.size();
     if (bytes > 0) {
       requestKeys = 1 + PAGE_BYTES * found.size() / bytes;
     }

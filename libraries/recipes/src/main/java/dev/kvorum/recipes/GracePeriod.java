@@ -117,6 +117,7 @@ final class GracePeriod implements RangeFollower.Observer {
     if (isRunning) {
       Predicate<Event> isDelayed = each -> (isKept(each) || isRestored(each)) && !exact.contains(serviceOf(each.key()));
       apply(next, events, isDelayed, stored.revision() + 1);
+      showHiddenKeysOfEmptyServices();
     }
   }
 
@@ -151,22 +152,29 @@ final class GracePeriod implements RangeFollower.Observer {
       }
     }
     stored = next;
-    show(passed, firstMissed > 0);
+    show(passed);
     departures.check(kept, firstMissed);
   }
 
-  /// Gives these keys the state that they have in the store.
-  private void show(List<Bytes> keys, boolean hasNewHiddenKeys) {
+  /// Ends the delay of these keys, and of the hidden keys of each service that is then without an instance.
+  private void show(List<Bytes> keys) {
     int sizeBefore = shown.size();
-    for (Bytes key : keys) {
-      delayed.remove(key);
-      shown = shown.withKeyOf(stored, key);
+    keys.forEach(this::endDelay);
+    if (shown.size() < sizeBefore) {
+      showHiddenKeysOfEmptyServices();
     }
-    if (hasNewHiddenKeys || shown.size() < sizeBefore) {
-      List<Bytes> hidden = delayed.keySet().stream().filter(key -> shown.get(key).isEmpty()).toList();
-      Set<String> served = hidden.isEmpty() ? Set.of() : servicesIn(shown);
-      show(hidden.stream().filter(key -> !served.contains(serviceOf(key))).toList(), false);
-    }
+  }
+
+  private void showHiddenKeysOfEmptyServices() {
+    List<Bytes> hidden = delayed.keySet().stream().filter(key -> shown.get(key).isEmpty()).toList();
+    Set<String> served = hidden.isEmpty() ? Set.of() : servicesIn(shown);
+    hidden.stream().filter(key -> !served.contains(serviceOf(key))).forEach(this::endDelay);
+  }
+
+  /// Gives the key the state that it has in the store.
+  private void endDelay(Bytes key) {
+    delayed.remove(key);
+    shown = shown.withKeyOf(stored, key);
   }
 
   private static Set<String> servicesIn(Snapshot instances) {
@@ -174,7 +182,8 @@ final class GracePeriod implements RangeFollower.Observer {
   }
 
   private static String serviceOf(Bytes key) {
-    return key.text().substring(0, key.text().lastIndexOf('/') + 1);
+    String text = key.text();
+    return text.substring(0, text.lastIndexOf('/') + 1);
   }
 
   private void publish() {
@@ -184,7 +193,7 @@ final class GracePeriod implements RangeFollower.Observer {
 
   private synchronized void drop(KeyValue departed) {
     if (delayed.containsKey(departed.key()) && stored.get(departed.key()).isEmpty()) {
-      show(List.of(departed.key()), false);
+      show(List.of(departed.key()));
       publish();
     }
   }
@@ -206,7 +215,7 @@ final class GracePeriod implements RangeFollower.Observer {
     List<Bytes> due =
         delayed.entrySet().stream().filter(each -> now - each.getValue() >= 0).map(Map.Entry::getKey).toList();
     if (!due.isEmpty()) {
-      show(due, false);
+      show(due);
       publish();
     }
     isRunning = now - endNanos < 0 || !delayed.isEmpty();
