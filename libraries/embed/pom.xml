@@ -229,6 +229,10 @@
                       <shadedPattern>dev.kvorum.embed.internal.api.backuppb</shadedPattern>
                     </relocation>
                     <relocation>
+                      <pattern>dev.kvorum.api.clusterpb</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.api.clusterpb</shadedPattern>
+                    </relocation>
+                    <relocation>
                       <pattern>dev.kvorum.api.inspectpb</pattern>
                       <shadedPattern>dev.kvorum.embed.internal.api.inspectpb</shadedPattern>
                     </relocation>

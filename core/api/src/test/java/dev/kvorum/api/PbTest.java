@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import dev.kvorum.api.authpb.AuthProto;
+import dev.kvorum.api.clusterpb.ClusterProto;
 import dev.kvorum.api.etcdserverpb.EtcdserverProto;
 import dev.kvorum.api.etcdserverpb.RaftInternalProto;
 import dev.kvorum.api.etcdserverpb.RpcProto;
@@ -31,7 +32,8 @@ class PbTest {
     for (FileDescriptor file : List.of(
         AuthProto.getDescriptor(), EtcdserverProto.getDescriptor(), RaftInternalProto.getDescriptor(),
         RpcProto.getDescriptor(), ActivityProto.getDescriptor(), DiagnosisProto.getDescriptor(),
-        KeyspaceProto.getDescriptor(), KvProto.getDescriptor(), RaftProto.getDescriptor())) {
+        KeyspaceProto.getDescriptor(), KvProto.getDescriptor(), RaftProto.getDescriptor(),
+        ClusterProto.getDescriptor())) {
       addTypes("", file.getMessageTypes(), file.getEnumTypes());
     }
     addTypes("Wal", RecordProto.getDescriptor().getMessageTypes(), List.of());

@@ -7,6 +7,7 @@ import dev.kvorum.healing.health.HealthReader;
 import dev.kvorum.healing.join.DeletionCheck;
 import dev.kvorum.healing.join.JoinService;
 import dev.kvorum.healing.join.Promotion;
+import dev.kvorum.healing.join.Roles;
 import dev.kvorum.healing.join.StaleList;
 import dev.kvorum.healing.join.StatusService;
 import dev.kvorum.healing.join.Withdrawal;
@@ -39,6 +40,7 @@ public final class Healing implements Extension, ReadReplicas {
 
   private final MemberView local;
   private final MemberActions actions;
+  private final Roles roles;
   private final HealthReader health;
   private final OwnOutline outline;
   private final LeaderCheck leaderCheck;
@@ -51,6 +53,11 @@ public final class Healing implements Extension, ReadReplicas {
   private final boolean isAutomatic;
 
   public Healing(MemberView local, MemberActions actions) {
+    this(local, actions, Roles.byFlags(local.config()));
+  }
+
+  public Healing(MemberView local, MemberActions actions, Roles roles) {
+    this.roles = roles;
     this.local = local;
     this.actions = actions;
     this.isAutomatic = local.startCheck() != Startup.Check.NONE;
@@ -65,7 +72,7 @@ public final class Healing implements Extension, ReadReplicas {
   public void start() {
     Withdrawal withdrawal = new Withdrawal(local, actions);
     actions.damage().whenFound(withdrawal::quarantine);
-    new StatusService(local, outline).start();
+    new StatusService(local, outline, roles).start();
     new JoinService(local, actions, health).start();
     if (local.config().healing().autoJoin() || local.config().compaction().compactsAtQuota()) {
       health.reportEtcdMembers();
@@ -73,7 +80,7 @@ public final class Healing implements Extension, ReadReplicas {
     if (isAutomatic) {
       leaderCheck.start(health);
       new LogOffers(local, outline, leaderCheck).start();
-      new Promotion(local, actions, health).start();
+      new Promotion(local, actions, health, roles).start();
     }
     if (isAutomatic && local.startCheck() != Startup.Check.ALL_COPIES) {
       local.storage().diskLoop().schedule(RENEW_MARK_NANOS, this::renewMark);

@@ -153,7 +153,7 @@ public final class Member {
       Bootstrap boot = started.boot();
       LOG.atInfo().addKeyValue("current-rev", boot.machine().keys().currentRevision()).log("kvstore restored");
       LOG.info("bootstrap successfully");
-      Member member = new Member(context, bounded, started, extensions);
+      Member member = new Member(context, started.config(), started, extensions);
       member.replica.start(boot.log(), member.peers, boot.fresh());
       return member;
     } catch (IOException | RuntimeException e) {

@@ -31,6 +31,17 @@ public final class MemberActions {
     lifecycle.restartRequired();
   }
 
+  /// Like [#restart], but refuses all new and waiting requests at once. Any thread.
+  public void abandon() {
+    replica.refuseRequests();
+    lifecycle.restartRequired();
+  }
+
+  /// Transfers this leader's leadership, as `etcdctl move-leader` does.
+  public void moveLeader(long target, Runnable done, Consumer<EtcdException> refused) {
+    replica.placement.moveForOperator(target, done, refused);
+  }
+
   /// Stops this member, because the cluster has removed it.
   public void retire() {
     replica.removedByOthers();

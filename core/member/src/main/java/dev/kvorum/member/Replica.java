@@ -327,14 +327,19 @@ final class Replica {
           .addKeyValue("error", String.valueOf(cause))
           .setCause(cause)
           .log("{} failed; the member stops", what);
-      raftLoop.stop(); // refuses new and waiting requests at once
-      pipeline.refuseAll();
+      refuseRequests();
       if (recordDamage() && startCheck.replacesData(config)) {
         context.lifecycle().restartRequired();
       } else {
         context.lifecycle().halted(what, cause);
       }
     }
+  }
+
+  /// Ends Raft, and refuses new and waiting requests at once. Any thread.
+  void refuseRequests() {
+    raftLoop.stop();
+    pipeline.refuseAll();
   }
 
   /// A damaged page can end a loop before the quarantine has written the marker.

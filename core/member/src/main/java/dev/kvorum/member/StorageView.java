@@ -39,6 +39,11 @@ public final class StorageView {
     return replica.jobs.memory().isCrowded();
   }
 
+  /// Whether a second state of the same size fits into the memory for keys.
+  public boolean hasMemoryForCopy() {
+    return replica.jobs.memory().hasRoomForCopy();
+  }
+
   public long leaseTtlMinSeconds() {
     return replica.machine.options().leaseTtlMinSeconds();
   }

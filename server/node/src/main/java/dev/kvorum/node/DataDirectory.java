@@ -3,6 +3,7 @@ package dev.kvorum.node;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.FailureReason;
 import dev.kvorum.healing.join.SetAside;
+import dev.kvorum.healing.succession.Succession;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -49,7 +50,7 @@ public record DataDirectory(Disk disk, Path path, boolean initialized) {
       for (String name : disk.list(path)) {
         if (name.equals("member")) {
           member = true;
-        } else if (!name.equals("fixtures") && !name.equals(SetAside.NAME)) {
+        } else if (!List.of("fixtures", SetAside.NAME, Succession.DRAFT).contains(name)) {
           strange.add(name);
         }
       }

@@ -3,15 +3,20 @@ package dev.kvorum.node;
 import dev.kvorum.backup.ship.BackupTarget;
 import dev.kvorum.backup.ship.ContinuousBackup;
 import dev.kvorum.backup.start.AutoRestore;
+import dev.kvorum.backup.start.StoreReader;
 import dev.kvorum.env.World;
 import dev.kvorum.healing.Healing;
 import dev.kvorum.healing.join.AutoStart;
 import dev.kvorum.healing.join.ForcedStart;
+import dev.kvorum.healing.join.Roles;
 import dev.kvorum.healing.join.StartupLinks;
+import dev.kvorum.healing.succession.CommandService;
+import dev.kvorum.healing.succession.Succession;
 import dev.kvorum.inspect.InspectionServices;
 import dev.kvorum.member.Extension;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.access.Credentials;
+import dev.kvorum.member.bootstrap.BackupAccess;
 import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.bootstrap.RestoreSource;
 import dev.kvorum.member.bootstrap.Startup;
@@ -26,7 +31,9 @@ import dev.kvorum.member.quota.PrefixQuota;
 import dev.kvorum.node.audit.AuditLog;
 import dev.kvorum.node.auth.BcryptPasswords;
 import dev.kvorum.node.auth.TokenOptions;
+import dev.kvorum.node.call.CallHandler;
 import dev.kvorum.node.call.CallTracer;
+import dev.kvorum.node.call.ClusterCommandCalls;
 import dev.kvorum.node.call.RpcDispatcher;
 import dev.kvorum.node.call.RpcMetrics;
 import java.io.IOException;
@@ -39,7 +46,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,7 +72,7 @@ public final class Node implements AutoCloseable {
 
   private Node(
       NodeSettings settings, NodeEnvironment environment, @Nullable AuditLog audit, MemberObserver observer,
-      Member member) {
+      Member member, CallHandler clusterCommands) {
     World world = environment.world();
     this.metrics = environment.metrics();
     this.links = environment.links();
@@ -77,7 +83,9 @@ public final class Node implements AutoCloseable {
     QuotaMetrics quotas = settings.quotas() == null ? null : new QuotaMetrics(metrics.registry(), member.quotas());
     this.page = new MetricsSource(metrics, member, quotas);
     RpcMetrics callMetrics = new RpcMetrics(metrics, settings.extensiveMetrics(), world.clock()::nanos);
-    this.calls = new RpcDispatcher(member, settings.calls(), callMetrics, metrics.registry(), tracer, world.clock());
+    this.calls =
+        new RpcDispatcher(
+            member, settings.calls(), callMetrics, metrics.registry(), tracer, world.clock(), clusterCommands);
     observer.reportTo(calls);
     describeMember();
     ContinuousBackup backup = member.extension(ContinuousBackup.class);
@@ -92,7 +100,7 @@ public final class Node implements AutoCloseable {
   /// @throws IOException with etcd's text, if the settings or the data cannot be used
   public static Node start(NodeSettings settings, NodeEnvironment environment, FirstStart firstStart)
       throws IOException {
-    return launch(settings, environment, event -> {}, backup -> Startup.of(firstStart));
+    return launch(settings, environment, Startup.of(firstStart), null);
   }
 
   /// The same for a member with peers, which it asks whether a `--force-new-cluster` is left over.
@@ -100,47 +108,70 @@ public final class Node implements AutoCloseable {
       NodeSettings settings, NodeEnvironment environment, FirstStart firstStart, StartupLinks links)
       throws IOException {
     Startup startup = ForcedStart.around(links, force -> Startup.of(firstStart, force));
-    return launch(settings, environment, event -> {}, backup -> startup);
+    return launch(settings, environment, startup, null);
   }
 
-  /// The same for a member that finds its own way into its cluster. Blocks until it has one.
+  /// What a member needs that finds its own way into its cluster.
   ///
+  /// @param links are closed by the node
   /// @param onHealing hears each healing step, on any thread
-  public static Node start(
-      NodeSettings settings, NodeEnvironment environment, StartupLinks links, Consumer<HealingEvent> onHealing)
-      throws IOException {
-    return launch(settings, environment, onHealing, backup -> AutoStart.through(links, backup));
+  /// @param onLeaderless gets the calls that the client ports are to serve before the member is ready, or null for none
+  public record AutoJoin(
+      StartupLinks links, Consumer<HealingEvent> onHealing, Consumer<@Nullable CallHandler> onLeaderless) {}
+
+  /// The same for such a member. Blocks until it has a place in its cluster.
+  public static Node start(NodeSettings settings, NodeEnvironment environment, AutoJoin auto) throws IOException {
+    return launch(settings, environment, null, auto);
   }
 
-  /// @param startups gets the backup that empty members restore, if there is one
+  /// @param plain null if there is `auto`
   private static Node launch(
-      NodeSettings settings, NodeEnvironment environment, Consumer<HealingEvent> onHealing,
-      Function<@Nullable RestoreSource, Startup> startups)
+      NodeSettings settings, NodeEnvironment environment, @Nullable Startup plain, @Nullable AutoJoin auto)
       throws IOException {
+    World world = environment.world();
     AuditLog audit = null;
+    Succession succession = null;
     Member member = null;
     try {
       audit = openAudit(settings.audit(), environment.metrics());
-      HealingReports reports =
-          new HealingReports(environment.world(), settings.member(), environment.metrics().registry(), audit);
+      AuditListener listener = audit == null ? AuditListener.NONE : audit;
+      HealingReports reports = new HealingReports(world, settings.member(), environment.metrics().registry(), audit);
       MemberObserver observer =
-          new MemberObserver(environment.metrics(), environment.onHalt(), reports.andThen(onHealing));
+          new MemberObserver(
+              environment.metrics(), environment.onHalt(), auto == null ? reports : reports.andThen(auto.onHealing()));
       MemberContext context =
           new MemberContext(
-              environment.world(), environment.memory(), environment.links(), credentials(settings.auth(), environment),
-              observer, observer, RaftTap.NONE, audit == null ? AuditListener.NONE : audit);
+              world, environment.memory(), environment.links(), credentials(settings.auth(), environment), observer,
+              observer, RaftTap.NONE, listener);
       BackupTarget target = settings.backup() == null ? null : settings.backup().open();
-      Extension.Factory extensions = extensions(target, settings.quotas(), environment);
-      Startup startup = startups.apply(restoreSource(settings, environment.world(), target));
+      succession = auto == null ? null : succession(context, settings.member(), target, auto);
+      Startup startup =
+          auto == null || succession == null
+              ? Objects.requireNonNull(plain)
+              : AutoStart.through(auto.links(), restoreSource(settings, world, target), succession);
+      Extension.Factory extensions = extensions(target, succession, settings.quotas(), environment);
       member =
           DataDirectoryLock.whenFree(
-              environment.world().disk(), settings,
-              () -> Member.start(context, settings.member(), startup, extensions));
-      return new Node(settings, environment, audit, observer, member);
+              world.disk(), settings, () -> Member.start(context, settings.member(), startup, extensions));
+      CallHandler commands = new ClusterCommandCalls(succession == null ? null : succession.commands(), listener);
+      return new Node(settings, environment, audit, observer, member, commands);
     } catch (IOException | RuntimeException e) {
+      if (succession != null) {
+        succession.close();
+      }
       end(member, environment.tracer(), audit);
       throw e;
     }
+  }
+
+  private static Succession succession(
+      MemberContext context, MemberConfig config, @Nullable BackupTarget target, AutoJoin auto) {
+    BackupAccess backup =
+        target == null ? null : new StoreReader(context.world().disk(), config, target, Thread::startVirtualThread);
+    Consumer<@Nullable CommandService> onLeaderless =
+        service ->
+            auto.onLeaderless().accept(service == null ? null : new ClusterCommandCalls(service, context.audit()));
+    return new Succession(context.world(), config, auto.links(), backup, context.credentials(), onLeaderless);
   }
 
   /// The downloads of a restore wait for the store, so they do not run on the member's workers.
@@ -151,19 +182,24 @@ public final class Node implements AutoCloseable {
         : null;
   }
 
-  /// Healing, the backup, inspection, and the reload of the quotas.
+  /// Healing, `etcdctl cluster`, the backup, inspection, and the reload of the quotas.
   private static Extension.Factory extensions(
-      @Nullable BackupTarget target, @Nullable QuotaSource source, NodeEnvironment environment) throws IOException {
+      @Nullable BackupTarget target, @Nullable Succession succession, @Nullable QuotaSource source,
+      NodeEnvironment environment)
+      throws IOException {
     List<PrefixQuota> quotas = source == null ? List.of() : source.read();
     if (target != null) {
       environment.memory().planBackup();
     }
     return (local, actions) -> {
-      Healing healing = new Healing(local, actions);
+      Healing healing =
+          new Healing(local, actions, succession == null ? Roles.byFlags(local.config()) : succession.roles());
+      Extension commands = succession == null ? null : succession.extension(local, actions);
       ContinuousBackup backup = target == null ? null : new ContinuousBackup(local, target);
       InspectionServices inspection = new InspectionServices(local, environment.certificates(), backup);
       QuotaReload reload = source == null ? null : new QuotaReload(local, source, quotas);
-      return Stream.<@Nullable Extension>of(healing, backup, inspection, reload).filter(Objects::nonNull).toList();
+      return Stream.<@Nullable Extension>of(healing, commands, backup, inspection, reload)
+          .filter(Objects::nonNull).toList();
     };
   }
 

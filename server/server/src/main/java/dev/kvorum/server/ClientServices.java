@@ -5,7 +5,9 @@ import dev.kvorum.member.Member;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.node.Node;
+import dev.kvorum.node.call.CallHandler;
 import dev.kvorum.node.call.CallListener;
+import dev.kvorum.node.call.RpcDispatcher;
 import dev.kvorum.node.metrics.MetricsPage;
 import dev.kvorum.server.config.FeatureGates.Gate;
 import dev.kvorum.server.config.ServerConfig;
@@ -63,6 +65,14 @@ public final class ClientServices {
     Front front = new Front(noCalls, grpcLimits(config.limits(), 0), memory);
     HttpFront http = httpFront(config, memory, pages);
     return pipeline -> front.serveMonitoring(pipeline, http);
+  }
+
+  /// Serves `calls` and `pages` while the node is not ready.
+  static Consumer<ChannelPipeline> beforeReady(
+      ServerConfig config, MemoryBudget memory, CallHandler calls, HttpHandler pages) {
+    Front front = new Front(calls::start, grpcLimits(config.limits(), RpcDispatcher.REQUEST_OVERHEAD_BYTES), memory);
+    HttpFront http = httpFront(config, memory, pages);
+    return pipeline -> front.serveGrpcAndHttp(pipeline, http);
   }
 
   /// Adds the metrics of the feature gates and of the process to those of `node`. A second call changes nothing.

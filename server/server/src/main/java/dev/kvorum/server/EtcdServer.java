@@ -11,6 +11,7 @@ import dev.kvorum.node.DataDirectory;
 import dev.kvorum.node.Node;
 import dev.kvorum.node.NodeEnvironment;
 import dev.kvorum.node.NodeSettings;
+import dev.kvorum.node.call.CallHandler;
 import dev.kvorum.node.call.CallTracer;
 import dev.kvorum.server.cluster.ClusterEntry;
 import dev.kvorum.server.cluster.HttpStartupLinks;
@@ -36,6 +37,8 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,6 +67,7 @@ public final class EtcdServer {
   private final Node node;
   private final Member member;
   private final ClientServices clients;
+  private final OperatorPort operatorPort;
 
   /// Notified when a running server has to stop. Called once, on a loop of the member.
   @FunctionalInterface
@@ -72,7 +76,9 @@ public final class EtcdServer {
   }
 
   private EtcdServer(
-      ServerConfig config, Listeners listeners, MemberTls tls, Node node, ServerEnvironment environment) {
+      ServerConfig config, Listeners listeners, MemberTls tls, Node node, OperatorPort operatorPort,
+      ServerEnvironment environment) {
+    this.operatorPort = operatorPort;
     this.config = config;
     this.listeners = listeners;
     this.tls = tls;
@@ -156,9 +162,11 @@ public final class EtcdServer {
       ServerConfig config, NodeSettings settings, Listeners listeners, OnHalt onHalt, ServerEnvironment environment)
       throws IOException {
     MemberTls tls = new MemberTls(config, environment.handshakes());
-    Node node = startNode(config, settings, listeners, tls, onHalt, environment);
+    OperatorPort operatorPort =
+        new OperatorPort(listeners.clients(), urls -> tls.clients(urls, config.listeners().clientHttp().isEmpty()));
+    Node node = startNode(config, settings, listeners, tls, operatorPort, onHalt, environment);
     try {
-      EtcdServer server = new EtcdServer(config, listeners, tls, node, environment);
+      EtcdServer server = new EtcdServer(config, listeners, tls, node, operatorPort, environment);
       StartReport.logQuota(config.backend());
       server.describe();
       server.serveMetrics();
@@ -175,6 +183,7 @@ public final class EtcdServer {
       NodeSettings settings,
       Listeners listeners,
       MemberTls tls,
+      OperatorPort operatorPort,
       OnHalt onHalt,
       ServerEnvironment environment)
       throws IOException {
@@ -197,17 +206,23 @@ public final class EtcdServer {
             world, environment.budget(), environment.hashing(), metrics, links, tracer, onHalt::halted,
             tls.certificates(world.loops().workers(), environment.peers()));
     Node node;
-    try (PeerClient client = new PeerClient(environment.peers().next(), dialling)) {
-      HttpStartupLinks startupLinks = new HttpStartupLinks(port, client);
-      if (settings.member().healing().autoJoin()) {
-        // The start can take any time, so probes and scrapes are answered meanwhile.
-        StartupPages pages = new StartupPages(metrics.registry(), world.loops().workers());
-        listeners.metrics().serve(tls::http, ClientServices.httpOnly(config, environment.budget(), pages));
-        node = Node.start(settings, nodeEnvironment, startupLinks, pages::show);
-      } else {
+    HttpStartupLinks startupLinks = new HttpStartupLinks(port, new PeerClient(environment.peers().next(), dialling));
+    if (settings.member().healing().autoJoin()) {
+      // The start can take any time, so probes and scrapes are answered meanwhile.
+      StartupPages pages = new StartupPages(metrics.registry(), world.loops().workers());
+      listeners.metrics().serve(tls::http, ClientServices.httpOnly(config, environment.budget(), pages));
+      Consumer<@Nullable CallHandler> onLeaderless =
+          calls ->
+              operatorPort.serve(
+                  calls == null ? null : ClientServices.beforeReady(config, environment.budget(), calls, pages));
+      node = Node.start(settings, nodeEnvironment, new Node.AutoJoin(startupLinks, pages::show, onLeaderless));
+    } else {
+      try {
         long timeoutNanos = settings.member().requestTimeoutNanos();
         ClusterEntry entry = new ClusterEntry(config, environment.peers().next(), dialling, timeoutNanos);
         node = Node.start(settings, nodeEnvironment, entry, startupLinks);
+      } finally {
+        startupLinks.close();
       }
     }
     port.open(node.member().peers());
@@ -276,6 +291,7 @@ public final class EtcdServer {
 
   /// [#serveClients] without the checked exception, which is declared for existing callers.
   public void acceptClients() {
+    operatorPort.end();
     boolean split = !config.listeners().clientHttp().isEmpty();
     listeners.clients()
         .serve(urls -> tls.clients(urls, !split), split ? clients::serveGrpc : clients::serveGrpcAndHttp);

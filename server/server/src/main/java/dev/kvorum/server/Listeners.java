@@ -89,6 +89,10 @@ final class Listeners {
       return bindings.stream().map(Binding::name).toList();
     }
 
+    void pause() {
+      bindings.forEach(binding -> binding.listener.pause());
+    }
+
     /// Stops accepting connections.
     void refuse() {
       bindings.forEach(binding -> binding.listener.refuse());

@@ -122,7 +122,7 @@ public final class MemberSettings {
     return new HealingOptions(
         flags.autoJoin(), !config.bootstrap().existing(), flags.selfHeal(), toInt(flags.setAsideMax()),
         flags.backoffNanos(), toInt(flags.defragmentPercent()), flags.defragmentBytesMin(), flags.checksums(),
-        flags.scrubBytesPerSecond(), flags.compareNanos());
+        flags.scrubBytesPerSecond(), flags.compareNanos(), flags.allowsCommands());
   }
 
   private static NodeSettings.Backup backupOf(ServerConfig.Backup flags) throws IOException {

@@ -49,21 +49,27 @@ record EndpointAnswers(Map<String, Message> received, Map<String, CallException>
     return answers;
   }
 
-  /// Does not wait for a closed port to open.
   private static Message askOne(Session cluster, String endpoint, String method, byte[] request, CallOptions options)
       throws CallException, InterruptedException {
     try (Session member = cluster.to(endpoint)) {
-      Future<byte[]> response = member.calls().ask(method, request, options);
-      while (true) {
-        try {
-          return new Message(response.get(POLL_MILLIS, TimeUnit.MILLISECONDS));
-        } catch (ExecutionException e) {
-          throw refusal(e);
-        } catch (TimeoutException e) {
-          String reason = member.calls().connectionFailure();
-          if (reason != null && reason.contains("connection refused")) {
-            throw new CallException(GrpcCode.DEADLINE_EXCEEDED, reason, false);
-          }
+      return askConnected(member, method, request, options);
+    }
+  }
+
+  /// Does not wait for a closed port to open, nor for a connection beyond the connect timeout.
+  static Message askConnected(Session member, String method, byte[] request, CallOptions options)
+      throws CallException, InterruptedException {
+    Future<byte[]> response = member.calls().ask(method, request, options);
+    long deadline = System.nanoTime() + member.connectTimeout().toNanos();
+    while (true) {
+      try {
+        return new Message(response.get(POLL_MILLIS, TimeUnit.MILLISECONDS));
+      } catch (ExecutionException e) {
+        throw refusal(e);
+      } catch (TimeoutException e) {
+        String reason = member.calls().connectionFailure();
+        if (reason != null && (reason.contains("connection refused") || System.nanoTime() - deadline > 0)) {
+          throw new CallException(GrpcCode.DEADLINE_EXCEEDED, reason, false);
         }
       }
     }

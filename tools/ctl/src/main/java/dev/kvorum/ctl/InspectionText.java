@@ -17,6 +17,11 @@ final class InspectionText {
     return quoted.length() == text.length() + 2 && text.indexOf(' ') < 0 ? text : quoted;
   }
 
+  /// For a sentence: replaces each control character.
+  static String printable(String text) {
+    return text.replaceAll("[\\p{Cc}\\p{Cf}]", "?");
+  }
+
   static String key(byte[] key, Display display) {
     byte[] shown = Arrays.copyOf(key, Math.min(key.length, KEY_BYTES_MAX));
     String text = display.isHex() ? HexFormat.of().withPrefix("\\x").formatHex(shown) : safe(NativeText.decode(shown));

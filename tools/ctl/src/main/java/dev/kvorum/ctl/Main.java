@@ -28,6 +28,7 @@ public final class Main {
             UndoCommands.group(),
             TransferCommands.group(),
             InspectionCommands.group(),
+            ClusterCommands.group(),
             MaintenanceCommands.group(),
             ConcurrencyCommands.group(),
             AuthenticationCommands.group(),
@@ -63,6 +64,9 @@ public final class Main {
       case "doctor" -> DoctorCommand.run(call);
       case "du" -> DuCommand.run(call);
       case "top" -> TopCommand.run(call);
+      case "cluster restore" -> ClusterCommands.restore(call);
+      case "cluster recover" -> ClusterCommands.recover(call);
+      case "cluster switchover" -> ClusterCommands.switchover(call);
       case "lease grant" -> LeaseCommands.grant(call);
       case "lease revoke" -> LeaseCommands.revoke(call);
       case "lease timetolive" -> LeaseCommands.timeToLive(call);

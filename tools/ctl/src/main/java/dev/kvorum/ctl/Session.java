@@ -87,6 +87,16 @@ final class Session implements AutoCloseable {
     return new Session(settings, shared);
   }
 
+  /// To the same members, for calls that carry the password themselves.
+  Session withoutLogin() {
+    return new Session(settings.withCredentials(null), shared);
+  }
+
+  /// For how long a call with a longer limit waits for a connection.
+  Duration connectTimeout() {
+    return shared.connectTimeout();
+  }
+
   /// To where `make-mirror` copies.
   Session toDestination(Invocation call) throws ToolException {
     return new Session(ConnectionFlags.destination(call, settings), shared);

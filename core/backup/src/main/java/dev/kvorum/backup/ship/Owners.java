@@ -15,6 +15,10 @@ final class Owners {
     local.state().membership().others(local.memberId()).stream()
         .filter(member -> !member.isLearner())
         .forEach(member -> urls.addAll(member.peerUrlsOrNone()));
+    if (!local.config().cluster().initial().containsKey(local.config().name())) {
+      // A former read replica. The listed members must not take the history before this one for the latest.
+      local.config().cluster().initial().values().forEach(urls::addAll);
+    }
     return Owner.newBuilder().addAllPeerUrls(urls).setTokenHash(local.config().cluster().tokenHash()).build();
   }
 }

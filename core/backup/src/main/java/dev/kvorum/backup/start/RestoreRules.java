@@ -2,6 +2,7 @@ package dev.kvorum.backup.start;
 
 import dev.kvorum.backup.restore.HistoryEnd;
 import dev.kvorum.backup.start.StoredHistory.Relation;
+import dev.kvorum.member.bootstrap.RestoreSource;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -11,9 +12,6 @@ import java.util.stream.Stream;
 ///
 /// @param reserved the revisions at which earlier automatic restores began
 record RestoreRules(List<StoredHistory> histories, Set<Long> reserved) {
-  /// Covers the writes that clients have seen, but that had not reached the store.
-  static final long REVISION_BUMP = 1_000_000_000;
-
   private static final String BY_HAND =
       "restore a history with `etcdutl backup restore`. For a new, empty cluster, use another --backup-url";
 
@@ -52,7 +50,7 @@ record RestoreRules(List<StoredHistory> histories, Set<Long> reserved) {
     }
     long highest =
         Stream.concat(histories.stream().map(StoredHistory::revision), reserved.stream()).reduce(0L, Math::max);
-    return new Decision.Restore(chosen, Math.addExact(highest, REVISION_BUMP));
+    return new Decision.Restore(chosen, Math.addExact(highest, RestoreSource.REVISION_BUMP));
   }
 
   /// A cluster without keys can have users, but it must not stand in for one with keys.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import dev.kvorum.backup.start.RestoreRules.Decision;
 import dev.kvorum.backup.start.StoredHistory.Relation;
+import dev.kvorum.member.bootstrap.RestoreSource;
 import dev.kvorum.testing.Combinations;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +56,7 @@ class RestoreRulesTest {
             case Decision.Wait wait -> all.stream().anyMatch(RestoreRulesTest::mayHaveData) && !wait.why().isEmpty();
             case Decision.Restore(StoredHistory chosen, long revision) ->
                 chosen.relation() == Relation.OWN
-                    && revision >= RESERVED + RestoreRules.REVISION_BUMP
+                    && revision >= RESERVED + RestoreSource.REVISION_BUMP
                     && all.stream().allMatch(each -> each.relation() != Relation.OWN || each.isSilent())
                     && all.stream().allMatch(each -> each == chosen || mayPassOver(each, chosen, all));
           };

@@ -3,6 +3,8 @@ package dev.kvorum.healing.join;
 import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.env.Invariant;
 import dev.kvorum.env.World;
+import dev.kvorum.healing.join.Candidate.OldData;
+import dev.kvorum.healing.join.StartHooks.StartAgainException;
 import dev.kvorum.healing.join.StartRules.Decision;
 import dev.kvorum.member.bootstrap.Bootstrap;
 import dev.kvorum.member.bootstrap.DamageRemedy;
@@ -19,6 +21,7 @@ import dev.kvorum.member.bootstrap.StartupException;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -29,30 +32,64 @@ import org.jspecify.annotations.Nullable;
 /// as a [Candidate].
 public final class AutoStart {
   private final World world;
+  /// With the role that the member is to have.
   private final MemberConfig config;
   private final HealingLog log;
   private final ForceCheck force;
+  private final StartHooks hooks;
+  private final Roles roles;
+  private final boolean hasFounded;
   private final StartupPeers peers;
   private final MemberDirectory directory;
   private final Restoration restoration;
+  /// Whether a voter that is to be a read replica tries to give up its vote.
+  private boolean mayLeave = true;
+
+  /// The data is sound, but an operator's command needs the member without it.
+  private static final class ObsoleteDataException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    final OldData data;
+
+    ObsoleteDataException(OldData data, String why) {
+      super(why);
+      this.data = data;
+    }
+  }
 
   private AutoStart(
-      World world, MemberConfig config, StartupLinks links, @Nullable RestoreSource backup, HealingLog log,
-      ForceCheck force) {
+      World world, MemberConfig flags, StartupLinks links, @Nullable RestoreSource backup, StartHooks hooks,
+      HealingLog log, ForceCheck force)
+      throws IOException {
     this.world = world;
-    this.config = config;
     this.log = log;
     this.force = force;
-    this.peers = new StartupPeers(links, config, world.clock(), log);
+    this.hooks = hooks;
+    this.hasFounded = hooks.begin(log);
+    this.roles = new Roles(flags, hooks::lineage);
+    this.config = roles.config(roles.isReplica());
+    this.peers = new StartupPeers(links, config, world.clock(), log, hooks, roles);
     this.directory = new MemberDirectory(world.disk(), config);
     this.restoration = new Restoration(world.disk(), config, backup, log);
   }
 
   /// @param links the other members get answers through them from the beginning of the start
   /// @param backup what the members restore when all of them are empty; null to found an empty cluster then
-  public static Startup through(StartupLinks links, @Nullable RestoreSource backup) {
+  public static Startup through(StartupLinks links, @Nullable RestoreSource backup, StartHooks hooks) {
     return ForcedStart.around(
-        links, force -> (world, config, log) -> new AutoStart(world, config, links, backup, log, force).run());
+        links,
+        force ->
+            (world, config, log) -> {
+              for (boolean mayLeave = true; ; ) {
+                AutoStart start = new AutoStart(world, config, links, backup, hooks, log, force);
+                start.mayLeave = mayLeave;
+                try {
+                  return start.run();
+                } catch (StartAgainException e) {
+                  mayLeave = start.mayLeave;
+                }
+              }
+            });
   }
 
   private Startup.Result run() throws IOException {
@@ -60,32 +97,44 @@ public final class AutoStart {
     Startup.Result resumed;
     try {
       resumed = resume();
+    } catch (ObsoleteDataException e) {
+      return enter(replace(e.data, String.valueOf(e.getMessage())));
     } catch (IOException e) {
       if (!config.healing().selfHeal() || !DamagedDataException.isDamage(e)) {
         throw e;
       }
-      return enter(replaceData(String.valueOf(e.getMessage())));
+      return enter(replaceDamaged(String.valueOf(e.getMessage())));
     }
-    return resumed != null ? resumed : enter(new Candidate(world, config, peers, restoration, false).awaitOrigin());
+    return resumed != null ? resumed : enter(awaitOrigin(OldData.NONE));
+  }
+
+  private Origin awaitOrigin(OldData data) throws IOException {
+    return new Candidate(world, config, peers, restoration, roles, data).awaitOrigin();
   }
 
   /// @return null if the member has no data
   private Startup.@Nullable Result resume() throws IOException {
     Bootstrap boot = Bootstrap.resumeIfAny(world, config, log, force);
     if (boot != null) {
-      return finish(boot, !boot.forced());
+      return finish(boot, !boot.forced() && !hasFounded);
     }
     if (!(directory.read() instanceof State.Empty)) {
       new OwnData(world.disk(), config).discardUnusedLog();
     }
+    hooks.opened(null);
     return null;
   }
 
   /// Follows the [StartRules]. Blocks while it is unsafe to go on.
   ///
   /// @throws DamagedDataException if the directory is outdated
-  private Startup.Check check(OwnLog own) throws IOException {
-    if (config.cluster().isReadReplica() && own.isVoter()) {
+  private Startup.Check check(OwnLog own, MemberConfig config) throws IOException {
+    if (roles.isReplaced(own.clusterId())) {
+      throw new ObsoleteDataException(
+          OldData.SUPERSEDED,
+          "cluster " + MemberIds.toHex(roles.lineage().getClusterId()) + " has replaced cluster "
+              + MemberIds.toHex(own.clusterId()));
+    } else if (config.cluster().isReadReplica() && own.isVoter()) {
       throw new StartupException(
           "--read-replica contradicts the data directory " + config.dataDir() + ", which belongs to a voter. Start"
               + " without the flag. If other voters hold the data, you can instead remove this member with `etcdctl"
@@ -105,6 +154,10 @@ public final class AutoStart {
           peers.askAll(
               other -> StartRules.isLeaderOf(own.clusterId(), other),
               other -> StartRules.isOutsider(config, own, other));
+      if (own.isVoter() && roles.isDemoted() && answers.statuses().anyMatch(other -> letsLeave(own, other))) {
+        mayLeave = false;
+        throw new ObsoleteDataException(OldData.DEMOTED, "an operator has made this voter a read replica");
+      }
       isRolledBack |= own.isRolledBack(answers);
       if (!StartRules.haveAllToldTheirLogs(config, own, answers)) {
         completeSinceNanos = world.clock().nanos();
@@ -122,7 +175,13 @@ public final class AutoStart {
     }
   }
 
-  private Origin replaceData(String finding) throws IOException {
+  private boolean letsLeave(OwnLog own, MemberStatus leader) {
+    boolean isHandedOver = DemotionRules.isHandedOver(roles.lineage(), Statuses.members(leader), leader.getMemberId());
+    return StartRules.isLeaderOf(own.clusterId(), leader)
+        && (leader.getRecord().getIsRemoved() || (mayLeave && isHandedOver));
+  }
+
+  private Origin replaceDamaged(String finding) throws IOException {
     DamageRemedy remedy = DamageRemedy.read(world.disk(), config);
     log.report(HealingStep.DAMAGE_FOUND, finding, Withdrawal.next(finding, remedy, true));
     // Once the old ID is removed, only the marker tells this member from one that an operator has removed.
@@ -131,9 +190,15 @@ public final class AutoStart {
           directory.markDamaged(finding);
           return config.memberDir();
         });
-    Origin origin = new Candidate(world, config, peers, restoration, true).awaitOrigin();
+    hooks.opened(null);
+    return replace(OldData.DAMAGED, finding);
+  }
+
+  private Origin replace(OldData data, String finding) throws IOException {
+    SetAside setAside = new SetAside(world, config);
+    Origin origin = awaitOrigin(data);
     Invariant.check(origin instanceof Origin.Addition, "data is set aside only after a leader has added the member");
-    Path kept = retry(new SetAside(world, config)::move);
+    Path kept = retry(data == OldData.DAMAGED ? setAside::move : setAside::movePlanned);
     log.report(
         HealingStep.SET_ASIDE,
         finding,
@@ -174,14 +239,17 @@ public final class AutoStart {
   }
 
   private Startup.Result finish(Bootstrap boot, boolean needsCheck) throws IOException {
+    hooks.opened(boot);
     try {
+      ClusterMember self = boot.machine().membership().view().member(boot.memberId());
+      MemberConfig actual = self != null && !self.isLearner() && roles.isDemoted() ? roles.config(false) : config;
       Startup.Check unchecked = boot.forced() ? Startup.Check.FORCED : Startup.Check.SETTLED;
-      Startup.Check check = needsCheck ? check(OwnLog.of(boot, world.disk(), config)) : unchecked;
+      Startup.Check check = needsCheck ? check(OwnLog.of(boot, world.disk(), config), actual) : unchecked;
       directory.candidateId().clear(); // the ID must not outlive the WAL as that of a candidate
       if (check != Startup.Check.ALL_COPIES) { // these stay copies until they have a leader
         new OriginalMark(world.disk(), config).create();
       }
-      return new Startup.Result(boot, check);
+      return new Startup.Result(boot, check, actual);
     } catch (IOException | RuntimeException e) {
       boot.close();
       throw e;

@@ -7,6 +7,7 @@ import dev.kvorum.api.healingpb.Obstacle;
 import dev.kvorum.env.World;
 import dev.kvorum.healing.join.EntryRules.Decision;
 import dev.kvorum.healing.join.EntryRules.MayFound;
+import dev.kvorum.healing.join.StartHooks.StartAgainException;
 import dev.kvorum.member.bootstrap.MemberDirectory;
 import dev.kvorum.member.bootstrap.MemberDirectory.State;
 import dev.kvorum.member.bootstrap.Origin;
@@ -24,13 +25,17 @@ import org.jspecify.annotations.Nullable;
 /// A starting member without usable data. It asks the others and follows the [EntryRules] until it has a place in a
 /// cluster.
 final class Candidate {
+  /// In election timeouts.
+  private static final int DEMOTION_WAIT = 10;
+
   private final World world;
   private final MemberConfig config;
   private final StartupPeers peers;
   private final SetAside setAside;
   private final MemberDirectory directory;
   private final Restoration restoration;
-  private final boolean isDamaged;
+  private final Roles roles;
+  private final OldData oldData;
   private final long ownClusterId;
   private long id;
   /// Whether data may be left on this member, or on one that is not listed.
@@ -40,7 +45,17 @@ final class Candidate {
   private List<ClusterMember> emptyMembers = List.of();
   private long emptySinceNanos;
 
-  Candidate(World world, MemberConfig config, StartupPeers peers, Restoration restoration, boolean isDamaged)
+  /// What the data directory holds until a leader has added the member.
+  enum OldData {
+    NONE,
+    DAMAGED,
+    /// Of a cluster that a successor has replaced.
+    SUPERSEDED,
+    /// Of a voter that is to be a read replica.
+    DEMOTED
+  }
+
+  Candidate(World world, MemberConfig config, StartupPeers peers, Restoration restoration, Roles roles, OldData oldData)
       throws IOException {
     this.world = world;
     this.config = config;
@@ -48,19 +63,32 @@ final class Candidate {
     this.setAside = new SetAside(world, config);
     this.directory = new MemberDirectory(world.disk(), config);
     this.restoration = restoration;
-    this.isDamaged = isDamaged;
-    this.ownClusterId = isDamaged ? new OwnData(world.disk(), config).usedClusterId() : 0;
-    this.knowsOfData = isDamaged || setAside.count() > 0;
+    this.roles = roles;
+    this.oldData = oldData;
+    long usedClusterId = hasData() ? new OwnData(world.disk(), config).usedClusterId() : 0;
+    boolean hasSuccessor = oldData == OldData.SUPERSEDED || roles.isReplaced(usedClusterId);
+    this.ownClusterId = hasSuccessor ? roles.lineage().getClusterId() : usedClusterId;
+    this.knowsOfData = hasData() || setAside.count() > 0 || roles.lineage().getPlanId() != 0;
     this.knowsOfCluster = !config.healing().mayFound();
-    this.id = !isDamaged && directory.read() instanceof State.Empty empty ? empty.candidateId() : 0;
+    this.id = !hasData() && directory.read() instanceof State.Empty empty ? empty.candidateId() : 0;
+  }
+
+  private boolean hasData() {
+    return oldData != OldData.NONE;
   }
 
   /// Blocks for as long as it takes.
+  ///
+  /// @throws StartAgainException if a demoted voter is not replaced soon, because the others may need its vote
   Origin awaitOrigin() throws IOException {
     Origin origin = null;
     while (origin == null) {
       EntryRules rules = observe();
       origin = act(rules.decide(), rules.answers());
+      if (origin == null && oldData == OldData.DEMOTED
+          && peers.waitedNanos() >= DEMOTION_WAIT * config.raft().electionNanos()) {
+        throw new StartAgainException();
+      }
     }
     restoration.discardDraft();
     return origin;
@@ -74,7 +102,7 @@ final class Candidate {
     MemberStatus.Builder status =
         Statuses.of(config, MemberStatus.Phase.CANDIDATE)
             .setMemberId(id)
-            .setIsDamaged(isDamaged)
+            .setIsDamaged(hasData())
             .setFoundingHash(offered == MayFound.NONE ? 0 : EntryRules.foundingHash(config, offered))
             .setOnlyRestores(offered == MayFound.RESTORED);
     peers.announce(restoreObstacle == null ? status : status.setRestoreObstacle(restoreObstacle));
@@ -82,7 +110,7 @@ final class Candidate {
     Answers answers = peers.askAll(other -> false, other -> false);
     // A candidate holds no lock. An operator or another process may have put good data in its place.
     State state = directory.read();
-    if (!(isDamaged ? state instanceof State.Damaged : state instanceof State.Empty)) {
+    if (state instanceof State.Empty == hasData() || state instanceof State.Damaged != (oldData == OldData.DAMAGED)) {
       throw new StartupException("the data directory has changed while the member waited; start the member again");
     }
     knowsOfData |= peers.knowsUnlistedMember();
@@ -107,7 +135,7 @@ final class Candidate {
 
   private void drawId() throws IOException {
     id = world.random().nextLong(1, Long.MAX_VALUE);
-    if (!isDamaged) {
+    if (!hasData()) {
       directory.candidateId().write(id); // a founder may count on it from now on
     }
   }
@@ -125,7 +153,7 @@ final class Candidate {
       case Decision.DrawNewId() -> id = 0;
       case Decision.AskLeader(List<String> urls) -> peers.waitBecause(askToBeAdded(urls));
       case Decision.LookForAddedId(boolean isLeaderless, Obstacle otherwise) -> {
-        Origin.Addition added = isDamaged ? null : addedByOperator(answers, isLeaderless);
+        Origin.Addition added = hasData() ? null : addedByOperator(answers, isLeaderless);
         Obstacle obstacle = added == null ? otherwise : EntryRules.limitObstacle(config, added, answers);
         if (obstacle == null) {
           return added;
@@ -152,12 +180,14 @@ final class Candidate {
   ///
   /// @return null if nothing is in the way
   private @Nullable Obstacle askToBeAdded(List<String> leaderUrls) throws IOException {
-    Obstacle own = isDamaged ? setAside.obstacle() : null;
+    Obstacle own = oldData == OldData.DAMAGED ? setAside.obstacle() : null;
     if (own != null) {
       return own;
     }
-    long freeBytes = isDamaged ? setAside.freeBytes() : Long.MAX_VALUE;
-    JoinRequest request = JoinService.request(config, JoinRequest.Kind.ADD, id, freeBytes);
+    long freeBytes = hasData() ? setAside.freeBytes() : Long.MAX_VALUE;
+    JoinRequest request =
+        JoinService.request(config, JoinRequest.Kind.ADD, id, freeBytes).toBuilder().setIsDemoted(roles.isDemoted())
+            .build();
     JoinResponse response = peers.ask(leaderUrls, JoinService.JOIN.question(request));
     if (response == null) {
       return Obstacles.temporary("the leader has not answered the request to join");

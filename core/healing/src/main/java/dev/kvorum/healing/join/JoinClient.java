@@ -20,6 +20,10 @@ final class JoinClient {
 
   /// Polls once. Runs `granted`, or after a pause `again`.
   void ask(JoinRequest.Kind kind, long freeBytes, Runnable granted, Runnable again) {
+    ask(JoinService.request(local.config(), kind, local.memberId(), freeBytes), granted, again);
+  }
+
+  void ask(JoinRequest request, Runnable granted, Runnable again) {
     long leader = local.raft().lead();
     if (leader == 0 || leader == local.memberId()) {
       waitBecause(Obstacles.noOtherLeader(), again);
@@ -27,7 +31,7 @@ final class JoinClient {
     }
     local.ask(
         leader,
-        JoinService.JOIN.question(JoinService.request(local.config(), kind, local.memberId(), freeBytes)),
+        JoinService.JOIN.question(request),
         response -> {
           if (response.getIsGranted()) {
             granted.run();

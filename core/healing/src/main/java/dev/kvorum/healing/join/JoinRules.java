@@ -117,7 +117,7 @@ record JoinRules(MemberConfig config, ClusterHealth health, long databaseBytes, 
 
   private @Nullable Obstacle additionObstacle() {
     ClusterMember old = atCallersUrl();
-    if (request.getIsReadReplica() && old != null && !old.isLearner()) {
+    if (request.getIsReadReplica() && !request.getIsDemoted() && old != null && !old.isLearner()) {
       return Obstacles.voterAtUrl(old);
     }
     List<ClusterMember> others = members().stream().filter(member -> !member.equals(old)).toList();

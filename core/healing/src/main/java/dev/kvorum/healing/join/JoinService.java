@@ -61,7 +61,7 @@ public final class JoinService {
         .addAllPeerUrls(config.advertised().peer().stream().sorted().toList())
         .setTokenHash(config.cluster().tokenHash())
         .setFreeBytes(freeBytes)
-        .setIsReadReplica(config.cluster().isReadReplica())
+        .setIsReadReplica(config.cluster().isReadReplica() && kind != JoinRequest.Kind.PROMOTE)
         .setLearnersMax(config.cluster().learnersMax())
         .build();
   }
@@ -154,7 +154,8 @@ public final class JoinService {
         () -> {
           local.healingLog().report(
               HealingStep.MEMBER_REMOVED,
-              old.describe() + " has no usable data, and asks to join again",
+              old.describe() + (request.getIsDemoted() ? " is to be a read replica" : " has no usable data")
+                  + ", and asks to join again",
               "it is added as learner " + MemberIds.toHex(learner.id()));
           // Raft drops a change while it has not heard that the last one is applied.
           local.loop().schedule(local.config().raft().tickNanos(), add);

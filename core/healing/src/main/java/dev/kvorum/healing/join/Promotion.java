@@ -11,20 +11,22 @@ import dev.kvorum.state.membership.ClusterMember;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Follows a member from its [AutoStart] until it is a ready voter. A read replica never asks to become one.
-/// Owned by the apply loop.
+/// Follows a member from its [AutoStart] until it is a ready voter. A read replica asks to become one only
+/// when its [Roles] change. Owned by the apply loop.
 public final class Promotion {
   private static final Logger LOG = LoggerFactory.getLogger(Promotion.class);
 
   private final MemberView local;
   private final MemberActions actions;
   private final HealthReader health;
+  private final Roles roles;
   private final JoinClient leader;
 
-  public Promotion(MemberView local, MemberActions actions, HealthReader health) {
+  public Promotion(MemberView local, MemberActions actions, HealthReader health, Roles roles) {
     this.local = local;
     this.actions = actions;
     this.health = health;
+    this.roles = roles;
     this.leader = new JoinClient(local);
   }
 
@@ -34,8 +36,8 @@ public final class Promotion {
 
   private void step() {
     if (local.isReady()) {
-      if (local.config().cluster().isReadReplica()) {
-        warnOncePromoted();
+      if (roles.isReplica()) {
+        watchRole();
       } else if (local.state().isLearner() && !local.isDamaged()) {
         leader.ask(JoinRequest.Kind.PROMOTE, 0, () -> {}, this::step);
       }
@@ -46,11 +48,11 @@ public final class Promotion {
     }
   }
 
-  /// The member votes in that case, because the others count on it.
-  private void warnOncePromoted() {
-    if (local.isReadReplica()) {
-      local.loop().schedule(local.electionNanos(), this::warnOncePromoted);
-    } else {
+  /// A replica that an older leader has promoted votes, because the others count on it.
+  private void watchRole() {
+    if (local.state().isLearner()) {
+      local.loop().schedule(local.electionNanos(), this::step);
+    } else if (!roles.isDemoted()) {
       LOG.warn(
           "this read replica has been promoted, and votes. It will not start with --read-replica again: drop the flag,"
               + " or remove the member and empty its data directory");

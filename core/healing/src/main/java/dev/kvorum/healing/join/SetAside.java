@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 public final class SetAside {
   public static final String NAME = "set-aside";
 
-  private static final Pattern ENTRY = Pattern.compile("\\d{1,9}-\\d{8}T\\d{6}Z");
+  /// Ends the name of an entry that an operator's command has caused. Such an entry is no sign of a bad disk.
+  private static final String PLANNED = "-planned";
+  private static final Pattern ENTRY = Pattern.compile("\\d{1,9}-\\d{8}T\\d{6}Z(" + PLANNED + ")?");
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmssX", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -48,7 +50,7 @@ public final class SetAside {
 
   /// Why no data may be set aside now, or null.
   @Nullable Obstacle obstacle() throws IOException {
-    List<String> entries = completeEntries();
+    List<String> entries = completeEntries().stream().filter(entry -> !entry.endsWith(PLANNED)).toList();
     if (entries.size() >= config.healing().setAsideMax()) {
       return Obstacles.setAsideLimit(root, entries.size());
     }
@@ -71,7 +73,7 @@ public final class SetAside {
   }
 
   /// The space for a new database, beside the old data and a new WAL with its spare segment.
-  long freeBytes() {
+  public long freeBytes() {
     long walBytes = 2 * config.log().wal().segmentBytes();
     boolean walFits = !disk.isDirectory(config.walDir()) || disk.freeBytes(config.walDir()) >= walBytes;
     return walFits ? Math.max(0, disk.freeBytes(config.dataDir()) - walBytes) : 0;
@@ -81,13 +83,22 @@ public final class SetAside {
   ///
   /// @return where the data is now
   Path move() throws IOException {
+    return move("");
+  }
+
+  /// Like [#move()], on an operator's command. The entry does not count towards the limit.
+  public Path movePlanned() throws IOException {
+    return move(PLANNED);
+  }
+
+  private Path move(String suffix) throws IOException {
     if (!disk.exists(config.memberDir()) && count() > 0) {
       Path moved = root.resolve(completeEntries().getLast()); // only the sync of the last attempt has failed
       disk.syncDirectory(moved);
       disk.syncDirectory(config.dataDir());
       return moved;
     }
-    String entry = nextEntry();
+    String entry = nextEntry(suffix);
     Path target = root.resolve(entry);
     disk.createDirectories(target);
     disk.syncNames(target);
@@ -113,13 +124,13 @@ public final class SetAside {
     disk.syncDirectory(source);
   }
 
-  private String nextEntry() throws IOException {
+  private String nextEntry(String suffix) throws IOException {
     List<String> entries = entries();
     if (!entries.isEmpty() && !isComplete(entries.getLast())) {
       return entries.getLast();
     }
     int number = entries.isEmpty() ? 1 : numberOf(entries.getLast()) + 1;
-    return number + "-" + TIME.format(Instant.ofEpochMilli(clock.wallMillis()));
+    return number + "-" + TIME.format(Instant.ofEpochMilli(clock.wallMillis())) + suffix;
   }
 
   private List<String> completeEntries() throws IOException {

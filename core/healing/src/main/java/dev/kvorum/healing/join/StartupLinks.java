@@ -7,7 +7,7 @@ import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// How a member reaches the others before it has an identity. Only the thread that starts the member calls it.
+/// How a member reaches the others by their addresses, above all before it has an identity. Thread-safe.
 public interface StartupLinks {
   /// Answers [PeerApi#call] with `methods` until the member runs.
   void serve(PeerMethods methods);
@@ -20,6 +20,9 @@ public interface StartupLinks {
 
   /// Blocks until `done` is complete or the time is over.
   void await(CompletableFuture<?> done, long timeoutNanos) throws InterruptedIOException;
+
+  /// Ends the open questions.
+  default void close() {}
 
   default void pause(long nanos) throws InterruptedIOException {
     await(new CompletableFuture<>(), nanos);

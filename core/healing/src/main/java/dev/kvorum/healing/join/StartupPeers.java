@@ -13,6 +13,7 @@ import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.PeerMonitor;
 import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.request.Reply;
+import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -39,28 +40,34 @@ final class StartupPeers {
   private final MemberConfig config;
   private final Clock clock;
   private final HealingLog log;
+  private final StartHooks hooks;
+  private final Roles roles;
   private final Set<List<String>> addresses = new CopyOnWriteArraySet<>();
 
   private volatile MemberStatus status;
   private long sinceNanos;
   private long unfinishedHandshakes;
 
-  StartupPeers(StartupLinks links, MemberConfig config, Clock clock, HealingLog log) {
+  StartupPeers(StartupLinks links, MemberConfig config, Clock clock, HealingLog log, StartHooks hooks, Roles roles) {
     this.links = links;
     this.config = config;
     this.clock = clock;
     this.log = log;
+    this.hooks = hooks;
+    this.roles = roles;
     this.sinceNanos = clock.nanos();
     this.status = Statuses.of(config, MemberStatus.Phase.OPENING).build();
     new TreeMap<>(config.cluster().initial()).values().forEach(this::learn);
-    PeerMethods methods = new PeerMethods("this member is starting");
+    roles.lineage().getMachinesList().forEach(machine -> learn(machine.getPeerUrlsList()));
+    PeerMethods methods = new PeerMethods(PeerMethods.STARTING);
     methods.answer(PeerMonitor.STATUS, this::answer);
+    hooks.serve(methods);
     links.serve(methods);
   }
 
   private void answer(StatusQuery query, Reply<MemberStatus> reply) {
     learn(query.getCallerPeerUrlsList());
-    reply.complete(status);
+    reply.complete(roles.addTo(status.toBuilder()).build());
   }
 
   /// Sets what the other members are told.
@@ -93,12 +100,12 @@ final class StartupPeers {
     }
   }
 
-  /// Asks all known members for their status, and the leader for its record of the announced ID.
+  /// Asks all known members for their status, and the leader for its record of the announced ID. The answers of a
+  /// cluster that a successor has replaced are left out.
   ///
   /// @param isDecisive after such an answer, the remaining members get only one more heartbeat interval
   /// @param isOutsider such an answer is not decisive, and the members that it names are not asked
-  Answers askAll(Predicate<MemberStatus> isDecisive, Predicate<Answers.Answer> isOutsider)
-      throws InterruptedIOException {
+  Answers askAll(Predicate<MemberStatus> isDecisive, Predicate<Answers.Answer> isOutsider) throws IOException {
     List<List<String>> asked = List.copyOf(addresses);
     List<CompletableFuture<Answers.Answer>> pending = asked.stream().map(this::askStatus).toList();
     CompletableFuture<Answers.Answer> own = askStatus(config.advertised().peer());
@@ -119,6 +126,8 @@ final class StartupPeers {
     for (int i = 0; i < asked.size(); i++) {
       others.add(pending.get(i).getNow(failed(asked.get(i), timeout())));
     }
+    hooks.heard(others.stream().map(Answers.Answer::status).toList());
+    others.removeIf(answer -> roles.isReplaced(answer.status().getClusterId()));
     Answers answers = new Answers(others, own.isDone() && own.join().failure() == null ? own.join().status() : null);
     // The leader may be missing from this member's list.
     answers.without(isOutsider).statuses()
@@ -173,6 +182,7 @@ final class StartupPeers {
   ///
   /// @param obstacle null if the wait is part of an ordinary start
   void waitBecause(@Nullable Obstacle obstacle) throws InterruptedIOException {
+    hooks.waits(obstacle);
     if (obstacle != null && waitedNanos() >= QUIET_WAIT * config.raft().electionNanos()) {
       log.reportState(HealingStep.WAITING, obstacle.getWhy(), obstacle.getNext());
       links.pause(config.raft().electionNanos());

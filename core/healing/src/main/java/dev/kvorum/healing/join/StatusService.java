@@ -17,13 +17,15 @@ import java.util.function.Consumer;
 public final class StatusService {
   private final MemberView local;
   private final OwnOutline outline;
+  private final Roles roles;
 
   /// The fields that never change.
   private final MemberStatus fixed;
 
-  public StatusService(MemberView local, OwnOutline outline) {
+  public StatusService(MemberView local, OwnOutline outline, Roles roles) {
     this.local = local;
     this.outline = outline;
+    this.roles = roles;
     this.fixed = Statuses.of(local.config(), MemberStatus.Phase.RUNNING).build();
   }
 
@@ -83,13 +85,15 @@ public final class StatusService {
   }
 
   private MemberStatus.Builder status() {
+    boolean isReadReplica = local.isReadReplica() && roles.isReplica();
     MemberStatus.Builder status =
-        fixed.toBuilder()
+        roles.addTo(fixed.toBuilder())
             .setClusterId(local.clusterId())
             .setMemberId(local.memberId())
             .setIsDamaged(local.needsReplacement())
             .setIsCopy(local.startCheck() == Startup.Check.ALL_COPIES)
-            .setIsReadReplica(local.isReadReplica())
+            .setIsReadReplica(isReadReplica)
+            .setJoinsAutomatically(local.config().healing().autoJoin() && !isReadReplica)
             .setIsLeader(local.raft().leader())
             .setTerm(local.raft().term())
             .setAppliedIndex(local.appliedIndex())

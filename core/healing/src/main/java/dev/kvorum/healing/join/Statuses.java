@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Conversions to and from [MemberStatus].
-final class Statuses {
+public final class Statuses {
   private Statuses() {}
 
   static MemberStatus.Builder of(MemberConfig config, MemberStatus.Phase phase) {
@@ -21,7 +21,7 @@ final class Statuses {
         .setLearnersMax(config.cluster().learnersMax());
   }
 
-  static ListedMember listed(ClusterMember member) {
+  public static ListedMember listed(ClusterMember member) {
     return ListedMember.newBuilder()
         .setId(member.id())
         .setName(member.name())
@@ -35,7 +35,7 @@ final class Statuses {
     return status.getMembersList().stream().map(Statuses::member).toList();
   }
 
-  private static ClusterMember member(ListedMember listed) {
+  public static ClusterMember member(ListedMember listed) {
     return new ClusterMember(
         listed.getId(), listed.getPeerUrlsList(), listed.getIsLearner(), listed.getName(), listed.getClientUrlsList());
   }
@@ -54,7 +54,7 @@ final class Statuses {
   }
 
   /// The member that has one of `peerUrls`, or null.
-  static @Nullable ClusterMember memberAt(List<ClusterMember> members, List<String> peerUrls) {
+  public static @Nullable ClusterMember memberAt(List<ClusterMember> members, List<String> peerUrls) {
     return members.stream()
         .filter(member -> !Collections.disjoint(member.peerUrlsOrNone(), peerUrls))
         .findFirst()

@@ -107,7 +107,8 @@ public final class LogOutlines {
         : null;
   }
 
-  private static boolean lacksCommitted(LogOutline own, LogOutline other) {
+  /// Whether `other` lacks an entry that `own` knows to be committed.
+  public static boolean lacksCommitted(LogOutline own, LogOutline other) {
     long index = own.getCommitIndex();
     long term = termAt(own, index);
     TermRun first = other.getRuns(0);

@@ -24,6 +24,7 @@ public final class StateMemory {
   private final MemoryBudget memory;
   private final KeyMemoryReserve reserve = new KeyMemoryReserve();
   private volatile long pendingBytes;
+  private volatile long keyBytes;
   private volatile boolean crowded;
   /// Whether nothing was written since the last compaction. A compaction keeps the tombstones at its own revision, and
   /// only a compaction at a later revision frees them. So a small write must be accepted even when memory is full.
@@ -54,6 +55,11 @@ public final class StateMemory {
     return crowded;
   }
 
+  /// Whether as many keys and leases again would fit.
+  public boolean hasRoomForCopy() {
+    return 2 * keyBytes <= memory.keyBytesMax();
+  }
+
   public boolean hasRoomFor(Request request, Supplier<KvView> views) {
     long cost = RequestCost.of(request);
     boolean movesOn = allCompacted && cost <= SMALL_BYTES && !(request instanceof Request.LeaseGrant);
@@ -65,6 +71,7 @@ public final class StateMemory {
     allCompacted = machine.keys().currentRevision() == machine.keys().compactRevision();
     pendingBytes = machine.backend().pendingBytes();
     long bytes = machine.keys().heapBytes() + machine.leases().heapBytes();
+    keyBytes = bytes;
     memory.keysTake(bytes);
     reserve.observe(memory.keyBytesMax(), bytes, machine.keys().compactRevision());
     if (crowded != bytes > memory.keyBytesMax()) {

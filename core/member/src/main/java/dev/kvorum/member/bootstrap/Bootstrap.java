@@ -328,6 +328,7 @@ public record Bootstrap(
     boolean isForced = config.cluster().forceNew() && force.allows(self, new RemoteCluster(clusterId, members));
     if (isForced) {
       directory.markForced();
+      directory.clearSuccession();
       LoneMember lone = new LoneMember(self, machine.membership().view(), machine.backend().committedIndex());
       LoneMember.Forced forced = lone.force(hardState, entries);
       log.wal().append(forced.hardState(), forced.appended());

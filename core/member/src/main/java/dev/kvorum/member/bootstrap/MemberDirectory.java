@@ -93,6 +93,11 @@ public record MemberDirectory(Disk disk, MemberConfig config) {
     delete(BACKUP_FORCED);
   }
 
+  /// An operator who forces a new cluster overrules the last `etcdctl cluster` command.
+  void clearSuccession() throws IOException {
+    delete(String.valueOf(config.successionFile().getFileName()));
+  }
+
   // ---- Damage ----
 
   /// Keeps the text of an earlier finding.

@@ -5,6 +5,9 @@ import java.nio.file.Path;
 /// A backup that members without data restore by themselves. Only the thread that starts the member calls it.
 @FunctionalInterface
 public interface RestoreSource {
+  /// What a restore adds to the highest known revision. It covers the writes that clients have seen, and that are lost.
+  long REVISION_BUMP = 1_000_000_000;
+
   sealed interface Offer {
     /// The backup has answered, and holds no data.
     record Nothing() implements Offer {}

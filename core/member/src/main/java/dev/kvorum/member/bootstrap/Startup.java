@@ -11,7 +11,8 @@ public interface Startup {
   /// Blocks until the member may take part in Raft.
   Result open(World world, MemberConfig config, HealingLog log) throws IOException;
 
-  record Result(Bootstrap boot, Check check) {}
+  /// @param config what the member runs with. An operator's command can have changed its role
+  record Result(Bootstrap boot, Check check, MemberConfig config) {}
 
   /// What the other members have said about the data directory.
   enum Check {
@@ -42,6 +43,7 @@ public interface Startup {
   }
 
   static Startup of(FirstStart firstStart, ForceCheck force) {
-    return (world, config, log) -> new Result(Bootstrap.run(world, config, firstStart, log, force), Check.NONE);
+    return (world, config, log) ->
+        new Result(Bootstrap.run(world, config, firstStart, log, force), Check.NONE, config);
   }
 }

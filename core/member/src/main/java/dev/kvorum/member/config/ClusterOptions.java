@@ -49,7 +49,7 @@ public record ClusterOptions(
     return new ClusterOptions(initial, token, forceNew, strictReconfigCheck, value, isReadReplica);
   }
 
-  ClusterOptions asReadReplica() {
-    return new ClusterOptions(initial, token, forceNew, strictReconfigCheck, learnersMax, true);
+  public ClusterOptions withReadReplica(boolean value) {
+    return new ClusterOptions(initial, token, forceNew, strictReconfigCheck, learnersMax, value);
   }
 }

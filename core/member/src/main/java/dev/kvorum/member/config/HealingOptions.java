@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 /// @param defragmentBytesMin the free bytes that it needs, too
 /// @param scrubBytesPerSecond 0 for no scrub
 /// @param compareNanos the time between two comparisons with the other members; 0 for none
+/// @param allowsCommands whether the member takes part in `etcdctl cluster`
 public record HealingOptions(
     boolean autoJoin,
     boolean mayFound,
@@ -23,34 +24,41 @@ public record HealingOptions(
     long defragmentBytesMin,
     boolean checksums,
     long scrubBytesPerSecond,
-    long compareNanos) {
+    long compareNanos,
+    boolean allowsCommands) {
 
   public static final HealingOptions DEFAULT =
       new HealingOptions(
           false, true, false, 5, TimeUnit.SECONDS.toNanos(30), 50, 64L << 20, true, 4L << 20,
-          TimeUnit.MINUTES.toNanos(1));
+          TimeUnit.MINUTES.toNanos(1), false);
 
   public HealingOptions withSelfHeal() {
     return new HealingOptions(
         true, mayFound, true, setAsideMax, backoffNanos, defragmentPercent, defragmentBytesMin, checksums,
-        scrubBytesPerSecond, compareNanos);
+        scrubBytesPerSecond, compareNanos, allowsCommands);
+  }
+
+  public HealingOptions withCommands() {
+    return new HealingOptions(
+        autoJoin, mayFound, selfHeal, setAsideMax, backoffNanos, defragmentPercent, defragmentBytesMin, checksums,
+        scrubBytesPerSecond, compareNanos, true);
   }
 
   public HealingOptions withSetAside(int max, long backoff) {
     return new HealingOptions(
         autoJoin, mayFound, selfHeal, max, backoff, defragmentPercent, defragmentBytesMin, checksums,
-        scrubBytesPerSecond, compareNanos);
+        scrubBytesPerSecond, compareNanos, allowsCommands);
   }
 
   public HealingOptions withDefragmentation(int percent, long bytesMin) {
     return new HealingOptions(
         autoJoin, mayFound, selfHeal, setAsideMax, backoffNanos, percent, bytesMin, checksums, scrubBytesPerSecond,
-        compareNanos);
+        compareNanos, allowsCommands);
   }
 
   public HealingOptions withDetection(boolean hasChecksums, long scrubRate, long compareEveryNanos) {
     return new HealingOptions(
         autoJoin, mayFound, selfHeal, setAsideMax, backoffNanos, defragmentPercent, defragmentBytesMin, hasChecksums,
-        scrubRate, compareEveryNanos);
+        scrubRate, compareEveryNanos, allowsCommands);
   }
 }

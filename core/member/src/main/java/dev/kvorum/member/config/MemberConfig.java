@@ -82,6 +82,11 @@ public record MemberConfig(
     return memberDir().resolve("created-at");
   }
 
+  /// Holds the pledge and the lineage of `etcdctl cluster`.
+  public Path successionFile() {
+    return memberDir().resolve("succession");
+  }
+
   public Path checksumFile() {
     return memberDir().resolve("db-checksums");
   }
@@ -166,7 +171,7 @@ public record MemberConfig(
 
   /// A permanent learner that serves the whole client API. It joins and heals by itself, and founds no cluster.
   public MemberConfig asReadReplica() {
-    return withCluster(ClusterOptions::asReadReplica).withHealing(HealingOptions::withSelfHeal);
+    return withCluster(options -> options.withReadReplica(true)).withHealing(HealingOptions::withSelfHeal);
   }
 
   public MemberConfig withBatches(BatchSizes value) {

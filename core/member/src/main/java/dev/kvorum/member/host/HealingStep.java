@@ -7,6 +7,10 @@ import org.slf4j.event.Level;
 public enum HealingStep {
   FOUNDED(Level.INFO, "founding a new cluster"),
   RESTORED(Level.WARN, "restored the cluster from its backup"),
+  PLEDGED(Level.WARN, "stopped serving for a restore or a recovery"),
+  PLAN_ENDED(Level.WARN, "gave up a restore or a recovery"),
+  SUCCESSOR_FOUNDED(Level.WARN, "founded the successor of the cluster"),
+  COMMAND_FOLLOWED(Level.WARN, "following a command of an operator"),
   JOINED(Level.INFO, "joining the cluster under a new ID"),
   MEMBER_REMOVED(Level.WARN, "removed the old ID of a member"),
   PROMOTED(Level.INFO, "promoted a learner"),

@@ -6,6 +6,7 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.member.request.Reply;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -16,6 +17,7 @@ public final class PeerMethods {
   /// The text of `UNIMPLEMENTED` if the member is known to be Kvorum.
   public static final String NOT_FORWARDED = "a proxy in front of the member does not forward /kvorum/";
 
+  public static final String STARTING = "this member is starting";
   /// Released versions recognize this text.
   private static final String UNKNOWN_METHOD = "this member does not serve that method now";
 
@@ -58,6 +60,11 @@ public final class PeerMethods {
 
   public static boolean isNotForwarded(EtcdException refusal) {
     return refusal.text().equals(NOT_FORWARDED);
+  }
+
+  /// Whether a member runs at the address, and does not serve the method.
+  public static boolean isNotServed(EtcdException refusal) {
+    return refusal.code() == GrpcCode.UNIMPLEMENTED || List.of(UNKNOWN_METHOD, STARTING).contains(refusal.text());
   }
 
   /// See [PeerApi#call].

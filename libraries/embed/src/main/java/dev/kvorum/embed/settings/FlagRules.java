@@ -31,7 +31,7 @@ public final class FlagRules {
       throw new IllegalArgumentException(
           flag + " does not apply to an embedded member; configure the logger dev.kvorum in the application's logging");
     }
-    if (flag.contains("distributed-tracing") || flag.equals("enable-ui")) {
+    if (flag.contains("distributed-tracing") || flag.equals("enable-ui") || flag.equals("cluster-commands")) {
       throw new IllegalArgumentException(flag + " is not available in an embedded member");
     }
     if (OF_THE_PROCESS.contains(flag)) {

@@ -443,6 +443,9 @@ final class FlagTable {
         .needs("self-heal");
     add("self-heal-defrag-min-bytes", SIZE, "67108864", "Free bytes that a defragmentation needs, too.")
         .needs("self-heal");
+    add("cluster-commands", BOOL, "false",
+        "Allow `etcdctl cluster restore`, `recover` and `switchover`. With authentication, they need the root role.")
+        .needs("self-heal");
     add("db-checksums", BOOL, "true", "Keep checksums of the database in a file beside it, and verify them.");
     add("scrub-bytes-per-second", SIZE, "4194304", "Rate at which files are verified in the background, 0 for never.");
     add("hash-compare-interval", DURATION_WITH_DAYS, "1m0s",

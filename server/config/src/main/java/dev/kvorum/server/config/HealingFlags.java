@@ -27,7 +27,8 @@ final class HealingFlags {
         values.number("self-heal-defrag-min-bytes"),
         values.bool("db-checksums"),
         values.number("scrub-bytes-per-second"),
-        values.number("hash-compare-interval"));
+        values.number("hash-compare-interval"),
+        values.bool("self-heal") && values.bool("cluster-commands"));
   }
 
   /// A member with data starts with any list, as in etcd. It warns, so that a mistake does not first show when the data

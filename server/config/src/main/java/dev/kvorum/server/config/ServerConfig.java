@@ -218,7 +218,8 @@ public record ServerConfig(
       long defragmentBytesMin,
       boolean checksums,
       long scrubBytesPerSecond,
-      long compareNanos) {}
+      long compareNanos,
+      boolean allowsCommands) {}
 
   /// The continuous backup, which is off if `url` is empty.
   public record Backup(

@@ -1,6 +1,8 @@
 package dev.kvorum.node.audit;
 
 import com.google.protobuf.ByteString;
+import dev.kvorum.api.clusterpb.ClusterCommand;
+import dev.kvorum.api.clusterpb.CommandRequest;
 import dev.kvorum.api.etcdserverpb.AlarmRequest;
 import dev.kvorum.api.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.kvorum.api.etcdserverpb.AuthenticateRequest;
@@ -33,9 +35,11 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -119,11 +123,21 @@ final class RequestFields {
         to.put("action", lower(downgrade.getAction()));
         to.put("version", downgrade.getVersion());
       }
+      case CommandRequest run -> describe(to, run.getCommand());
       case UsageRequest usage -> key(to, "prefix", bytes(usage.getPrefix()));
       case SearchRequest search -> key(to, "prefix", bytes(search.getPrefix())); // the pattern can be part of a value
       case VersionsRequest versions -> key(to, "key", bytes(versions.getKey()));
       default -> {} // the method says it all
     }
+  }
+
+  private static void describe(Map<String, Object> to, ClusterCommand command) {
+    to.put("action", lower(command.getKind()));
+    to.put("voters", String.join(",", command.getVotersList()));
+    to.put("history", command.getHistory());
+    to.put("revision", command.getRevision() == 0 ? "" : command.getRevision());
+    to.put("time", command.getTimeMillis() == 0 ? "" : Instant.ofEpochMilli(command.getTimeMillis()).toString());
+    to.put("snapshot_sha256", HexFormat.of().formatHex(command.getSnapshotSha256().toByteArray()));
   }
 
   private static String lower(Enum<?> word) {

@@ -50,6 +50,7 @@ public final class RpcDispatcher implements CallHandler {
   private final CallServices services;
   private final MemoryBudget memory;
   private final OutageHandler outages;
+  private final CallHandler clusterCommands;
 
   /// @param maxRequestBytes `--max-request-bytes`
   /// @param slowNanos unary calls that take longer are logged
@@ -59,7 +60,9 @@ public final class RpcDispatcher implements CallHandler {
   private record Route(RpcMethod method, Function<Call, ServedCall<?>> newCall) {}
 
   public RpcDispatcher(
-      Member member, Limits limits, RpcMetrics metrics, MetricsRegistry registry, CallTracer tracer, Clock clock) {
+      Member member, Limits limits, RpcMetrics metrics, MetricsRegistry registry, CallTracer tracer, Clock clock,
+      CallHandler clusterCommands) {
+    this.clusterCommands = clusterCommands;
     ActivityRecorder recorder = Objects.requireNonNull(member.extension(InspectionServices.class)).recorder();
     this.services =
         new CallServices(
@@ -122,6 +125,8 @@ public final class RpcDispatcher implements CallHandler {
     Route route = routes.get(call.method());
     if (route != null) {
       return route.newCall().apply(call).start();
+    } else if (call.method().equals(ClusterCommandCalls.METHOD)) {
+      return clusterCommands.start(call);
     }
     EtcdException unknown = unknown(call.method());
     call.close(unknown.code(), unknown.text());

@@ -32,6 +32,11 @@ public record HttpStartupLinks(PeerPort port, PeerClient client) implements Star
   }
 
   @Override
+  public void close() {
+    client.close();
+  }
+
+  @Override
   public long unfinishedHandshakes() {
     return port.unfinishedHandshakes();
   }

@@ -94,6 +94,11 @@ public final class Listener {
     socket.config().setAutoRead(true);
   }
 
+  /// Lets further connections wait in the backlog, until the next [#serve].
+  public void pause() {
+    socket.config().setAutoRead(false);
+  }
+
   /// Stops accepting. The address may stay bound for a moment.
   public void refuse() {
     socket.close().awaitUninterruptibly();

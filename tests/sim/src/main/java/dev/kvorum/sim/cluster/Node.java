@@ -6,6 +6,7 @@ import dev.kvorum.backup.ship.ContinuousBackup;
 import dev.kvorum.backup.start.AutoRestore;
 import dev.kvorum.healing.Healing;
 import dev.kvorum.healing.join.AutoStart;
+import dev.kvorum.healing.join.StartHooks;
 import dev.kvorum.member.Extension;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.bootstrap.DamagedDataException;
@@ -292,7 +293,9 @@ public final class Node {
               ? new AutoRestore(context.world(), config, target, Runnable::run)
               : null;
       Startup startup =
-          config.healing().autoJoin() ? AutoStart.through(net.startup(), source) : Startup.of(this::origin);
+          config.healing().autoJoin()
+              ? AutoStart.through(net.startup(), source, StartHooks.NONE)
+              : Startup.of(this::origin);
       Extension.Factory extensions =
           (local, actions) ->
               target == null

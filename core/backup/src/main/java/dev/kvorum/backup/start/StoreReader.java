@@ -1,0 +1,153 @@
+package dev.kvorum.backup.start;
+
+import dev.kvorum.api.clusterpb.ClusterCommand;
+import dev.kvorum.backup.format.History;
+import dev.kvorum.backup.format.LogRecord;
+import dev.kvorum.backup.format.ObjectName;
+import dev.kvorum.backup.format.Position;
+import dev.kvorum.backup.restore.Catalog;
+import dev.kvorum.backup.restore.Chain;
+import dev.kvorum.backup.restore.HistoryEnd;
+import dev.kvorum.backup.restore.Moment;
+import dev.kvorum.backup.restore.Replay;
+import dev.kvorum.backup.restore.RestorePlan;
+import dev.kvorum.backup.restore.Workspace;
+import dev.kvorum.backup.ship.BackupTarget;
+import dev.kvorum.env.Disk;
+import dev.kvorum.env.GoQuote;
+import dev.kvorum.member.bootstrap.BackupAccess;
+import dev.kvorum.member.bootstrap.MemberDirectory;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.raft.tracker.Progress;
+import dev.kvorum.state.ApplyOutcome;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/// The [BackupAccess] of a member's own store.
+///
+/// @param threads see [Workspace]
+public record StoreReader(Disk disk, MemberConfig config, BackupTarget target, Executor threads)
+    implements BackupAccess {
+  @Override
+  public @Nullable Point end(List<Long> clusterIds) throws IOException {
+    for (History history : historiesOf(clusterIds)) {
+      HistoryEnd end = HistoryEnd.read(history);
+      if (end != null && end.hasSnapshot()) {
+        return point(history, end.last().end(), lastTerm(history, end.last()), 0);
+      }
+    }
+    return null;
+  }
+
+  /// The segments of an idle cluster have no entries, and are passed over within one directory.
+  private static long lastTerm(History history, ObjectName last) throws IOException {
+    for (ObjectName name : history.objectsIn(last.directory()).descendingKeySet()) {
+      if (name.hasEntries() && name.index() == last.index()) {
+        ByteBuffer records = history.readSegment(name).records().duplicate();
+        LogRecord record = LogRecord.next(records);
+        while (records.hasRemaining()) {
+          record = LogRecord.next(records);
+        }
+        return record.entry().term();
+      }
+    }
+    return 0;
+  }
+
+  @Override
+  public Point find(ClusterCommand command, List<Long> clusterIds) throws IOException {
+    IOException first = null;
+    for (History history : command.getHistory().isEmpty() ? historiesOf(clusterIds) : named(command.getHistory())) {
+      Catalog catalog = Catalog.read(history);
+      Chain chain;
+      try {
+        chain = RestorePlan.chainsTo(momentOf(command), catalog).getFirst();
+      } catch (IOException notCovered) {
+        first = first == null ? notCovered : first;
+        continue;
+      }
+      if (!chain.segments().isEmpty()) {
+        history.readHeader(chain.segments().getLast()); // shows a wrong key
+      }
+      return point(history, chain.end(), 0, catalog.objects().getOrDefault(chain.snapshot(), 0L));
+    }
+    throw first != null ? first : new IOException("the store has no history of this cluster" + listing());
+  }
+
+  @Override
+  public Point write(ClusterCommand command, String name, Path database, Progress progress) throws IOException {
+    History history = named(name).getFirst();
+    Workspace.Listener listener =
+        new Workspace.Listener() {
+          @Override
+          public void applied(LogRecord record, ApplyOutcome outcome) throws IOException {
+            if (record.index() % 1_024 == 0) {
+              progress.report("replaying the backup, at revision " + outcome.revision());
+            }
+          }
+        };
+    progress.report("reading the backup");
+    Workspace workspace = new Workspace(disk, database, threads, listener);
+    try (Replay replay = Replay.to(momentOf(command), Catalog.read(history), workspace)) {
+      return point(history, replay.position(), 0, 0);
+    }
+  }
+
+  @Override
+  public void reserve(long revision, String history) throws IOException {
+    new ReservedRevisions(target.store()).add(revision, history);
+  }
+
+  private static Moment momentOf(ClusterCommand command) {
+    if (command.getRevision() != 0) {
+      return new Moment.AtRevision(command.getRevision());
+    }
+    return command.getTimeMillis() != 0 ? new Moment.AtTime(command.getTimeMillis()) : new Moment.Latest();
+  }
+
+  private Point point(History history, Position at, long term, long bytes) throws IOException {
+    ObjectName tail = history.tail();
+    long highest = Math.max(at.revision(), tail == null ? 0 : tail.end().revision());
+    highest = new ReservedRevisions(target.store()).read().stream().reduce(highest, Math::max);
+    return new Point(history.name(), history.clusterId(), at.index(), term, at.revision(), at.time(), bytes, highest);
+  }
+
+  /// In the order of the IDs. A clone has the ID of its original, so the member's marker decides between them.
+  private List<History> historiesOf(List<Long> clusterIds) throws IOException {
+    target.store().requirePresent();
+    List<History> all = History.all(target.store(), target.keys());
+    long marked = new MemberDirectory(disk, config).backupHistoryId().first();
+    List<History> found = new ArrayList<>();
+    for (long clusterId : clusterIds) {
+      List<History> same = all.stream().filter(each -> each.clusterId() == clusterId).toList();
+      if (same.size() == 1) {
+        found.addAll(same);
+      } else if (same.size() > 1) {
+        same.stream().filter(each -> each.id() == marked).forEach(found::add);
+        if (found.isEmpty()) {
+          throw new IOException("the store has several histories of this cluster" + listing());
+        }
+      }
+    }
+    return found;
+  }
+
+  private List<History> named(String name) throws IOException {
+    List<History> found =
+        History.all(target.store(), target.keys()).stream().filter(each -> each.name().equals(name)).toList();
+    if (found.isEmpty()) {
+      throw new IOException("the store has no history " + GoQuote.of(name) + listing());
+    }
+    return found;
+  }
+
+  private String listing() throws IOException {
+    List<String> names = History.all(target.store(), target.keys()).stream().map(History::name).toList();
+    return names.isEmpty() ? "" : "; `etcdctl cluster restore --history` takes one of " + String.join(", ", names);
+  }
+}

@@ -1,0 +1,62 @@
+package dev.kvorum.healing.join;
+
+import dev.kvorum.api.healingpb.Lineage;
+import dev.kvorum.api.healingpb.Machine;
+import dev.kvorum.api.healingpb.MemberStatus;
+import dev.kvorum.member.config.MemberConfig;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Whether a member is to be a voter or a read replica: by the last `etcdctl cluster` command, or else by its flags.
+/// Thread-safe.
+///
+/// @param flags the settings before the lineage is applied
+public record Roles(MemberConfig flags, Supplier<Lineage> source) {
+  /// For a member that takes no part in `etcdctl cluster`.
+  public static Roles byFlags(MemberConfig flags) {
+    return new Roles(flags, Lineage::getDefaultInstance);
+  }
+
+  /// The default instance if there is none.
+  Lineage lineage() {
+    return source.get();
+  }
+
+  boolean isReplica() {
+    return isReplica(lineage(), flags.advertised().peer(), flags.cluster().isReadReplica());
+  }
+
+  public static boolean isReplica(Lineage lineage, List<String> peerUrls, boolean hasReplicaFlag) {
+    Machine machine = machineAt(lineage, peerUrls);
+    return machine != null && machine.getOverridesFlag() ? !machine.getIsVoter() : hasReplicaFlag;
+  }
+
+  /// Whether a command has made the member a read replica, so that it has to give up a vote if it has one.
+  boolean isDemoted() {
+    Machine machine = machineAt(lineage(), flags.advertised().peer());
+    return machine != null && !machine.getIsVoter() && isReplica();
+  }
+
+  MemberConfig config(boolean isReadReplica) {
+    return flags.withCluster(cluster -> cluster.withReadReplica(isReadReplica));
+  }
+
+  /// Whether a successor has replaced that cluster.
+  boolean isReplaced(long clusterId) {
+    return lineage().getAncestorIdsList().contains(clusterId);
+  }
+
+  public static @Nullable Machine machineAt(Lineage lineage, List<String> peerUrls) {
+    return lineage.getMachinesList().stream()
+        .filter(machine -> !Collections.disjoint(machine.getPeerUrlsList(), peerUrls))
+        .findFirst()
+        .orElse(null);
+  }
+
+  MemberStatus.Builder addTo(MemberStatus.Builder status) {
+    Lineage lineage = lineage();
+    return lineage.getPlanId() == 0 ? status : status.setLineage(lineage);
+  }
+}

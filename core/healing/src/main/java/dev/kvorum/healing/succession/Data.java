@@ -1,0 +1,111 @@
+package dev.kvorum.healing.succession;
+
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.healingpb.ListedMember;
+import dev.kvorum.api.healingpb.MemberState;
+import dev.kvorum.healing.join.Statuses;
+import dev.kvorum.healing.log.LogOutlines;
+import dev.kvorum.member.MemberView;
+import dev.kvorum.member.bootstrap.Bootstrap;
+import dev.kvorum.state.StateMachine;
+import dev.kvorum.state.auth.AuthView;
+import dev.kvorum.state.membership.ClusterMember;
+import dev.kvorum.state.membership.MembershipView;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Where the facts about a member's data come from, in each phase of its life. Thread-safe.
+sealed interface Data {
+  MemberState.Builder describe(MemberState.Builder state);
+
+  /// Adds what `describe` cannot read at once.
+  default void complete(MemberState.Builder state, Consumer<MemberState> then) {
+    then.accept(state.build());
+  }
+
+  /// Null if the member has no users and roles to check a caller with.
+  default @Nullable AuthView rights() {
+    return null;
+  }
+
+  private static long versionOf(AuthView rights) {
+    return 2 * rights.revision() + (rights.isEnabled() ? 1 : 0); // AuthEnable does not raise the revision
+  }
+
+  private static List<ListedMember> listed(MembershipView members) {
+    return members.members().stream().map(Statuses::listed).toList();
+  }
+
+  record Opening() implements Data {
+    @Override
+    public MemberState.Builder describe(MemberState.Builder state) {
+      return state;
+    }
+  }
+
+  /// The member takes no part in Raft, so its data does not change.
+  record AtRest(MemberState facts, @Nullable AuthView rights) implements Data {
+    /// @param boot null without usable data
+    static AtRest of(@Nullable Bootstrap boot, MemberState.Phase phase) throws IOException {
+      MemberState.Builder facts = MemberState.newBuilder().setPhase(phase);
+      if (boot == null) {
+        return new AtRest(facts.build(), null);
+      }
+      StateMachine machine = boot.machine();
+      facts.setClusterId(boot.clusterId())
+          .setMemberId(boot.memberId())
+          .setLog(LogOutlines.of(boot.node().log(), List.of(), machine.backend().committedIndex()))
+          .setRevision(machine.keys().currentRevision())
+          .addAllMembers(listed(machine.membership().view()))
+          .setAuthVersion(versionOf(machine.auth().view()))
+          .setDatabaseBytes(machine.backend().size().bytes());
+      return new AtRest(facts.build(), machine.auth().view());
+    }
+
+    @Override
+    public MemberState.Builder describe(MemberState.Builder state) {
+      return state.mergeFrom(facts);
+    }
+  }
+
+  record Running(MemberView local, long appliedAtStart) implements Data {
+    @Override
+    public MemberState.Builder describe(MemberState.Builder state) {
+      try {
+        return state.setRevision(local.state().currentRevision())
+            .setDatabaseBytes(local.state().backendSize().bytes())
+            .setPhase(MemberState.Phase.RUNNING)
+            .setClusterId(local.clusterId())
+            .setMemberId(local.memberId())
+            .addAllMembers(listed(local.state().membership()))
+            .setAuthVersion(versionOf(rights()))
+            .setIsDamaged(local.needsReplacement())
+            .setIsReady(local.isReady())
+            .setHasLeader(hasLeader());
+      } catch (EtcdException stopped) {
+        return state.setClusterId(local.clusterId());
+      }
+    }
+
+    /// A learner has no election timeout, and can remember a leader that is gone.
+    private boolean hasLeader() {
+      long leader = local.raft().lead();
+      ClusterMember own = local.state().membership().member(local.memberId());
+      return leader != 0 && ((own != null && !own.isLearner()) || local.peers().of(leader).report().getMemberId() != 0
+          && Objects.requireNonNull(local.peers().of(leader).status()).getIsLeader());
+    }
+
+    @Override
+    public void complete(MemberState.Builder state, Consumer<MemberState> then) {
+      local.readLog(log -> then.accept(state.setLog(LogOutlines.of(log, List.of(), appliedAtStart)).build()));
+    }
+
+    @Override
+    public AuthView rights() {
+      return local.state().rights();
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package dev.kvorum.healing.succession;
+
+import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.healingpb.Lineage;
+import dev.kvorum.api.healingpb.MemberState;
+import dev.kvorum.api.healingpb.Plan;
+import dev.kvorum.api.healingpb.StateQuery;
+import dev.kvorum.healing.join.StartupLinks;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.peer.PeerMethod;
+import dev.kvorum.member.peer.PeerMethods;
+import dev.kvorum.member.request.Reply;
+import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Asks other members for their [MemberState], by their addresses. Thread-safe.
+///
+/// @param wake tells the owner of `own` that a lineage or a plan may wait
+record Machines(StartupLinks links, MemberConfig config, OwnState own, Runnable wake) {
+  static final PeerMethod<StateQuery, MemberState> STATE =
+      new PeerMethod<>("succession", StateQuery.parser(), MemberState.parser());
+
+  /// @param states of the members that have answered
+  /// @param unfit the addresses at which a member runs that does not serve the question
+  record Replies(List<MemberState> states, List<List<String>> unfit) {
+    @Nullable MemberState at(List<String> peerUrls) {
+      return states.stream()
+          .filter(state -> !Collections.disjoint(state.getPeerUrlsList(), peerUrls))
+          .findFirst()
+          .orElse(null);
+    }
+
+    /// The lineage that the plan has led to, with the revision that its founder has chosen. Null before that.
+    @Nullable Lineage resultOf(Plan plan) {
+      return states.stream()
+          .map(MemberState::getLineage)
+          .filter(lineage -> lineage.getPlanId() == Lineages.idOf(plan))
+          .findFirst()
+          .orElse(null);
+    }
+  }
+
+  /// Answers another member, or this one.
+  void answer(StateQuery query, Reply<MemberState> reply) {
+    own.hear(query.getLineage());
+    if (query.hasPlan()) {
+      own.offer(query.getPlan());
+    }
+    own.data().complete(own.now(), reply::complete);
+    wake.run();
+  }
+
+  /// Tells a lineage to all members that take part in it, this one too. A member that misses it hears it later.
+  void spread(Lineage lineage) throws InterruptedIOException {
+    askAll(addressesOf(lineage), StateQuery.newBuilder().setLineage(lineage).build());
+  }
+
+  private static List<List<String>> addressesOf(Lineage lineage) {
+    return Lineages.participants(lineage).stream().map(each -> List.copyOf(each.getPeerUrlsList())).toList();
+  }
+
+  StateQuery query() {
+    return StateQuery.newBuilder().setLineage(own.lineage()).build();
+  }
+
+  StateQuery offer(Plan plan) {
+    return query().toBuilder().setPlan(plan).build();
+  }
+
+  void ask(List<String> peerUrls, StateQuery query, Reply<MemberState> reply) {
+    if (Collections.disjoint(peerUrls, config.advertised().peer())) {
+      links.ask(peerUrls, STATE.question(query), config.raft().questionTimeoutNanos(), reply);
+    } else {
+      answer(query, reply);
+    }
+  }
+
+  /// Blocks until all have answered, or the time is over.
+  Replies askAll(List<List<String>> addresses, StateQuery query) throws InterruptedIOException {
+    List<CompletableFuture<Optional<MemberState>>> pending = new ArrayList<>();
+    Queue<List<String>> unfit = new ConcurrentLinkedQueue<>();
+    for (List<String> urls : addresses) {
+      CompletableFuture<Optional<MemberState>> result = new CompletableFuture<>();
+      pending.add(result);
+      Consumer<EtcdException> failed =
+          why -> {
+            if (PeerMethods.isNotServed(why)) {
+              unfit.add(urls);
+            }
+            result.complete(Optional.empty());
+          };
+      ask(urls, query, Reply.of(state -> result.complete(Optional.of(state)), failed));
+    }
+    CompletableFuture<Void> all = CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new));
+    links.await(all, config.raft().questionTimeoutNanos());
+    List<MemberState> states = pending.stream().flatMap(each -> each.getNow(Optional.empty()).stream()).toList();
+    states.forEach(state -> own.hear(state.getLineage()));
+    return new Replies(states, List.copyOf(unfit));
+  }
+
+  Replies askParticipants(Plan plan, StateQuery query) throws InterruptedIOException {
+    return askAll(addressesOf(plan.getResult()), query);
+  }
+
+  /// Asks all members that this member or another has heard of.
+  ClusterSurvey survey() throws InterruptedIOException {
+    List<MemberState> states = new ArrayList<>(askAll(List.of(config.advertised().peer()), query()).states());
+    if (states.isEmpty()) {
+      throw EtcdException.of(EtcdError.STOPPED);
+    }
+    List<List<String>> asked = new ArrayList<>(List.of(config.advertised().peer()));
+    List<List<String>> unfit = new ArrayList<>();
+    while (true) {
+      ClusterSurvey survey = new ClusterSurvey(new Replies(states, unfit));
+      List<List<String>> more =
+          survey.machines().stream()
+              .map(machine -> List.copyOf(machine.getPeerUrlsList()))
+              .filter(urls -> asked.stream().allMatch(known -> Collections.disjoint(known, urls)))
+              .toList();
+      if (more.isEmpty()) {
+        return survey;
+      }
+      asked.addAll(more);
+      Replies replies = askAll(more, query());
+      states.addAll(replies.states());
+      unfit.addAll(replies.unfit());
+    }
+  }
+}

@@ -1,0 +1,224 @@
+package dev.kvorum.healing.succession;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.kvorum.api.healingpb.Lineage;
+import dev.kvorum.api.healingpb.MemberState;
+import dev.kvorum.api.healingpb.Plan;
+import dev.kvorum.api.healingpb.StoredSuccession;
+import dev.kvorum.env.CorruptionException;
+import dev.kvorum.env.World;
+import dev.kvorum.healing.join.SetAside;
+import dev.kvorum.member.bootstrap.Bootstrap;
+import dev.kvorum.member.bootstrap.CheckedFile;
+import dev.kvorum.member.config.MemberConfig;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A member's lineage and pledge, and what it tells others of itself.
+///
+/// Any thread may read, and leave a lineage or a plan for the *owner*. Only the owner writes the file. That is the
+/// starting thread, and later the loop of [Succession].
+final class OwnState {
+  private static final Logger LOG = LoggerFactory.getLogger(OwnState.class);
+  private static final Plan NO_PLAN = Plan.getDefaultInstance();
+
+  private final World world;
+  private final MemberConfig config;
+  private final CheckedFile file;
+  private final MemberState settings;
+  /// The pledge, or a plan that waits for the owner.
+  private final AtomicReference<Plan> held = new AtomicReference<>(NO_PLAN);
+  private final AtomicReference<Lineage> heard = new AtomicReference<>(Lineage.getDefaultInstance());
+  private volatile StoredSuccession stored = StoredSuccession.getDefaultInstance();
+  private volatile Data data = new Data.Opening();
+  private volatile Failure failure = new Failure(0, "");
+  private volatile String activity = "";
+  private volatile long freeBytes;
+
+  private record Failure(long planId, String why) {}
+
+  OwnState(World world, MemberConfig config, boolean hasBackup) {
+    this.world = world;
+    this.config = config;
+    this.file = new CheckedFile(world.disk(), config.successionFile());
+    this.settings =
+        MemberState.newBuilder()
+            .setRunId(world.random().nextLong())
+            .setName(config.name())
+            .addAllPeerUrls(config.advertised().peer())
+            .setTokenHash(config.cluster().tokenHash())
+            .setHasReplicaFlag(config.cluster().isReadReplica())
+            .setHasForceFlag(config.cluster().forceNew())
+            .setHasBackup(hasBackup)
+            .setLearnersMax(config.cluster().learnersMax())
+            .build();
+  }
+
+  // ---- Any thread ----
+
+  Lineage lineage() {
+    return stored.getLineage();
+  }
+
+  /// The default instance if there is none.
+  Plan pledge() {
+    return stored.getPledge();
+  }
+
+  boolean isFounderOf(Plan plan) {
+    return !Collections.disjoint(plan.getFounderUrlsList(), config.advertised().peer());
+  }
+
+  Data data() {
+    return data;
+  }
+
+  /// Without the log of a running member. The plan is read before the lineage, which the owner sets first, so a founder
+  /// never seems to have withdrawn a plan that it has carried out.
+  MemberState.Builder now() {
+    Plan plan = held.get();
+    StoredSuccession durable = stored;
+    Failure last = failure;
+    MemberState.Builder state = data.describe(settings.toBuilder());
+    if (state.getPhase() == MemberState.Phase.PLEDGED && Lineages.idOf(plan) != Lineages.idOf(durable.getPledge())) {
+      state.setPhase(MemberState.Phase.WAITING);
+    }
+    return state.setPlan(plan)
+        .setLineage(durable.getLineage())
+        .setActivity(activity)
+        .setFreeBytes(freeBytes)
+        .setFailedPlanId(last.planId())
+        .setFailure(last.why());
+  }
+
+  void hear(Lineage lineage) {
+    if (Lineages.concerns(lineage, now().build())) {
+      heard.accumulateAndGet(lineage, (old, next) -> Lineages.isLater(old, next) ? old : next);
+    }
+  }
+
+  /// A member holds one plan at a time. A pledge gives way only to a plan that descends from it.
+  void offer(Plan plan) {
+    held.updateAndGet(
+        current -> {
+          boolean descends = plan.getResult().getAncestorIdsList().contains(current.getResult().getClusterId());
+          boolean isFree = current.equals(NO_PLAN) || (descends && current.equals(pledge()) && !isFounderOf(current));
+          return isFree && Lineages.idOf(plan) != failure.planId() ? plan : current;
+        });
+  }
+
+  // ---- The owner ----
+
+  /// Reads the file, if there is one. The members tell each other their lineage, so a damaged file stops no member.
+  void load() throws IOException {
+    data = new Data.Opening();
+    try {
+      if (world.disk().exists(file.path())) {
+        StoredSuccession read = StoredSuccession.parseFrom(file.read());
+        world.disk().syncNames(file.path()); // a process that was killed may not have synced the name
+        stored = read;
+        if (read.hasPledge()) {
+          held.set(read.getPledge());
+        }
+      }
+    } catch (CorruptionException | InvalidProtocolBufferException e) {
+      LOG.atWarn().addKeyValue("error", e.getMessage()).log("ignored the record of the last `etcdctl cluster` command");
+    }
+  }
+
+  long pledgeAgeMillis() {
+    return world.clock().wallMillis() - stored.getPledgedAtMillis();
+  }
+
+  void set(Data current) {
+    data = current;
+  }
+
+  void measure() {
+    freeBytes = new SetAside(world, config).freeBytes();
+  }
+
+  void report(String currentActivity) {
+    activity = currentActivity;
+  }
+
+  /// Records the lineage in a new member directory. Drops one that an operator's work by hand has made obsolete.
+  void match(Bootstrap boot) throws IOException {
+    if (lineage().getPlanId() == 0) {
+      return;
+    }
+    if (boot.forced() || !Lineages.clusterIds(lineage()).contains(boot.clusterId())) {
+      store(StoredSuccession.getDefaultInstance());
+      held.set(NO_PLAN);
+    } else if (!world.disk().exists(file.path())) {
+      store(stored);
+    }
+  }
+
+  /// Takes over the latest lineage that was heard. It ends a pledge, unless that plan descends from it.
+  ///
+  /// @return whether it is the result of another command than before
+  boolean adopt() throws IOException {
+    Lineage next = heard.getAndSet(Lineage.getDefaultInstance());
+    if (!Lineages.concerns(next, now().build())) {
+      return false;
+    }
+    boolean isNew = next.getPlanId() != lineage().getPlanId();
+    Plan pledge = pledge();
+    StoredSuccession.Builder changed = stored.toBuilder().setLineage(next);
+    if (!pledge.getResult().getAncestorIdsList().contains(next.getClusterId())) {
+      changed.clearPledge();
+    }
+    if (now().getClusterId() != 0 || world.disk().exists(file.path())) {
+      store(changed.build());
+    } else {
+      stored = changed.build(); // an empty directory stays empty
+    }
+    if (!changed.hasPledge()) {
+      release(pledge);
+    }
+    return isNew;
+  }
+
+  /// The plan that waits for the owner, or null.
+  @Nullable Plan offered() {
+    Plan plan = held.get();
+    return Lineages.idOf(plan) == Lineages.idOf(pledge()) ? null : plan;
+  }
+
+  void pledge(Plan plan) throws IOException {
+    store(stored.toBuilder().setPledge(plan).setPledgedAtMillis(world.clock().wallMillis()).build());
+    held.set(plan);
+  }
+
+  /// Refuses an offered plan, or ends the pledge to it.
+  void giveUp(Plan plan, String why) throws IOException {
+    failure = new Failure(Lineages.idOf(plan), why);
+    activity = "";
+    if (Lineages.idOf(plan) == Lineages.idOf(pledge())) {
+      store(stored.toBuilder().clearPledge().build());
+    }
+    release(plan);
+  }
+
+  private void release(Plan plan) {
+    held.updateAndGet(current -> Lineages.idOf(current) == Lineages.idOf(plan) ? pledge() : current);
+  }
+
+  /// For the founder, whose new member directory has no file yet.
+  void found(Plan plan) throws IOException {
+    store(StoredSuccession.newBuilder().setLineage(plan.getResult()).build());
+    held.set(NO_PLAN);
+  }
+
+  private void store(StoredSuccession next) throws IOException {
+    world.disk().createDirectories(config.memberDir());
+    file.write(next.toByteArray());
+    world.disk().syncNames(config.memberDir());
+    stored = next;
+  }
+}

@@ -1,0 +1,105 @@
+package dev.kvorum.healing.succession;
+
+import dev.kvorum.api.clusterpb.ClusterCommand.Kind;
+import dev.kvorum.api.clusterpb.PlanSummary;
+import dev.kvorum.api.healingpb.Machine;
+import dev.kvorum.api.healingpb.MemberState;
+import dev.kvorum.api.healingpb.Plan;
+import dev.kvorum.healing.join.Roles;
+import dev.kvorum.member.bootstrap.BackupAccess;
+import dev.kvorum.state.membership.MemberIds;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Puts a plan into words for the operator. A pure function.
+///
+/// @param backup see [PlanRules#plan]
+record PlanText(Plan plan, ClusterSurvey survey, BackupAccess.@Nullable Point backup) {
+  PlanSummary.Builder summary() {
+    PlanSummary.Builder summary = PlanSummary.newBuilder();
+    for (Machine now : survey.machines()) {
+      Machine next = Roles.machineAt(plan.getResult(), now.getPeerUrlsList());
+      if (next != null) {
+        summary.addMembersBuilder()
+            .setName(now.getName())
+            .setRole(roleOf(now))
+            .setState(stateOf(survey.at(now.getPeerUrlsList())))
+            .setNextRole(roleOf(next) + (now.getTakesPart() ? "" : ", if it returns"));
+      }
+    }
+    if (voters().size() % 2 == 0) {
+      summary.addWarnings("The cluster has " + voters().size() + " voters afterwards. An odd number is better.");
+    }
+    return plan.getResult().getCommand().getKind() == Kind.SWITCHOVER ? switchover(summary) : founding(summary);
+  }
+
+  private static String roleOf(Machine machine) {
+    return machine.getIsVoter() ? "voter" : "replica";
+  }
+
+  private String stateOf(@Nullable MemberState state) {
+    if (state == null) {
+      return "does not answer";
+    } else if (state.getIsDamaged() || state.getLog().getLastIndex() == 0) {
+      return state.getIsDamaged() ? "damaged" : "no usable data";
+    }
+    return "revision " + state.getRevision() + ", log to entry " + state.getLog().getLastIndex()
+        + (state.getClusterId() == survey.lineage().getClusterId() ? "" : ", of a replaced cluster");
+  }
+
+  private List<String> names(Predicate<Machine> which) {
+    return plan.getResult().getMachinesList().stream().filter(which).map(Machine::getName).toList();
+  }
+
+  private List<String> voters() {
+    return names(machine -> machine.getTakesPart() && machine.getIsVoter());
+  }
+
+  private PlanSummary.Builder switchover(PlanSummary.Builder summary) {
+    String replicas = String.join(", ", names(machine -> machine.getTakesPart() && !machine.getIsVoter()));
+    return summary.setRevision("continues from " + survey.own().getRevision())
+        .setLoss("none")
+        .addSteps("The new voters are promoted: " + String.join(", ", voters()) + ".")
+        .addSteps("One of them takes over as the leader.")
+        .addSteps("One at a time, the old voters set their data aside and join again.")
+        .addSteps("The read replicas are then: " + replicas + ".");
+  }
+
+  private PlanSummary.Builder founding(PlanSummary.Builder summary) {
+    String founder = Lineages.founderName(plan);
+    String absent = String.join(", ", names(machine -> !machine.getTakesPart()));
+    if (plan.getResult().getCommand().getKind() == Kind.RESTORE) {
+      summary.setSource(backup == null ? "the snapshot" : backupText(backup))
+          .setLoss(
+              "all changes after " + (backup == null ? "the snapshot" : "that moment") + "; the cluster is at revision "
+                  + survey.own().getRevision() + " now");
+    } else {
+      summary.setSource(backup != null && plan.hasBackupEnd() ? backupText(backup) : "the log of " + founder)
+          .setLoss(absent.isEmpty() ? "writes that no sound member holds" : "writes that have reached only " + absent);
+      if (!absent.isEmpty()) {
+        summary.addWarnings(
+            "Make sure that these members are down: " + absent + ". A majority that is only cut off goes on serving"
+                + " until it reaches the successor, and its writes are then set aside.");
+      }
+    }
+    return summary.setRevision("rises to " + plan.getResult().getRevision() + " or more, and all before is compacted")
+        .addSteps(founder + " prepares and verifies the data.")
+        .addSteps("These members stop serving: " + String.join(", ", names(Machine::getTakesPart)) + ".")
+        .addSteps(
+            founder + " sets its data aside, and serves as cluster " + MemberIds.toHex(plan.getResult().getClusterId())
+                + ".")
+        .addSteps("The other members set their data aside and join it.");
+  }
+
+  private String backupText(BackupAccess.Point point) {
+    long millis = plan.getResult().getCommand().getTimeMillis();
+    long revision = plan.getResult().getCommand().getRevision();
+    String moment =
+        millis != 0
+            ? Instant.ofEpochMilli(millis) + " (revision " + point.revision() + " or just before)"
+            : revision != 0 ? "revision " + revision : "revision " + point.revision() + " (" + point.time() + ")";
+    return "the backup " + point.history() + " at " + moment;
+  }
+}

@@ -1,0 +1,49 @@
+package dev.kvorum.healing.succession;
+
+import dev.kvorum.api.clusterpb.ClusterCommand.Kind;
+import dev.kvorum.api.healingpb.Machine;
+import dev.kvorum.api.healingpb.MemberState;
+import dev.kvorum.api.healingpb.Plan;
+import dev.kvorum.healing.join.Roles;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether a plan that founds a successor still holds. Pure functions.
+final class PledgeRules {
+  private PledgeRules() {}
+
+  /// Why `member` does not pledge to the plan, or null.
+  static @Nullable String refusal(Plan plan, MemberState member) {
+    Machine machine = Roles.machineAt(plan.getResult(), member.getPeerUrlsList());
+    long clusterId = Lineages.of(member).getClusterId();
+    boolean isFounder = !Collections.disjoint(plan.getFounderUrlsList(), member.getPeerUrlsList());
+    if (machine == null
+        || machine.getMemberId() != member.getMemberId()
+        || (clusterId != 0 && !plan.getResult().getAncestorIdsList().contains(clusterId))
+        || (isFounder && plan.getFounderRunId() != member.getRunId())) {
+      return member.getName() + " has changed since the plan was made; repeat the command";
+    }
+    boolean isNeedless = plan.getResult().getCommand().getKind() == Kind.RECOVER && member.getHasLeader();
+    return isNeedless ? member.getName() + " has a leader again, so the cluster needs no recovery" : null;
+  }
+
+  /// Why the founder must not go on although all have pledged, or null. The logs can have grown since the plan.
+  static @Nullable String objection(Plan plan, Machines.Replies pledged) {
+    if (plan.getResult().getCommand().getKind() != Kind.RECOVER) {
+      return null;
+    }
+    MemberState source = plan.hasBackupEnd() ? plan.getBackupEnd() : pledged.at(plan.getFounderUrlsList());
+    List<MemberState> sources = Stream.concat(Stream.ofNullable(source), pledged.states().stream()).toList();
+    MemberState best = ClusterSurvey.bestData(sources, plan.getResult().getAncestorIdsList());
+    return best != null && best.equals(source) ? null : "the logs have changed since the plan; repeat the command";
+  }
+
+  /// Whether the answer of the founder shows that it has not founded the successor, and never will.
+  static boolean isWithdrawn(Plan plan, MemberState founder) {
+    return founder.getClusterId() == plan.getFounderClusterId()
+        && Lineages.idOf(founder.getPlan()) != Lineages.idOf(plan)
+        && !Lineages.clusterIds(founder.getLineage()).contains(plan.getResult().getClusterId());
+  }
+}

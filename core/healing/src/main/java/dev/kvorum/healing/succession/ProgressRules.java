@@ -1,0 +1,87 @@
+package dev.kvorum.healing.succession;
+
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.clusterpb.ClusterCommand.Kind;
+import dev.kvorum.api.clusterpb.CommandResponse;
+import dev.kvorum.api.healingpb.Lineage;
+import dev.kvorum.api.healingpb.Machine;
+import dev.kvorum.api.healingpb.MemberState;
+import dev.kvorum.api.healingpb.Plan;
+import dev.kvorum.healing.join.Roles;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Decides how far a plan has come. A pure function, which throws the failure of the plan as an [EtcdException].
+///
+/// @param replies of the members that take part
+/// @param isOverdue whether the wait has become so long that the reasons matter, and a silent member need not join
+record ProgressRules(Plan plan, Machines.Replies replies, boolean isOverdue) {
+  private static final String INTERRUPTED =
+      "the work was interrupted, or another command came first; repeat the command";
+
+  CommandResponse.Builder decide() {
+    Lineage result = plan.getResult();
+    for (MemberState state : replies.states()) {
+      Lineage other = state.getLineage();
+      if (other.getPlanId() != 0 && other.getPlanId() != result.getPlanId() && !Lineages.isLater(result, other)) {
+        throw failure("another " + Lineages.nameOf(other.getCommand()) + " has taken effect meanwhile");
+      }
+    }
+    if (replies.resultOf(plan) != null) {
+      return joining();
+    }
+    if (result.getCommand().getKind() == Kind.SWITCHOVER) {
+      throw failure(INTERRUPTED);
+    }
+    MemberState founder = replies.at(plan.getFounderUrlsList());
+    if (founder == null && plan.getFounderUrlsCount() == 0) {
+      return running("waiting for the members");
+    } else if (founder == null) {
+      return running(isOverdue ? "the founder does not answer. " + PlanRules.lostFounderAdvice(plan) : "");
+    } else if (Lineages.idOf(founder.getPlan()) == result.getPlanId()) {
+      return running(founder.getActivity().isEmpty() ? "" : founder.getName() + " is " + founder.getActivity());
+    }
+    throw failure(founder.getFailedPlanId() == result.getPlanId() ? founder.getFailure() : INTERRUPTED);
+  }
+
+  private CommandResponse.Builder joining() {
+    List<String> awaited = new ArrayList<>();
+    List<String> silent = new ArrayList<>();
+    for (Machine machine : Lineages.participants(plan.getResult())) {
+      MemberState state = replies.at(machine.getPeerUrlsList());
+      if (state == null && isOverdue) {
+        silent.add(machine.getName());
+      } else if (state == null || !hasArrived(state, machine)) {
+        String why = isOverdue && state != null ? state.getActivity() : "";
+        awaited.add(machine.getName() + (why.isEmpty() ? "" : " (" + why + ")"));
+      }
+    }
+    boolean serves =
+        replies.states().stream()
+            .anyMatch(s -> s.getClusterId() == plan.getResult().getClusterId() && s.getIsReady() && s.getHasLeader());
+    if (!serves || !awaited.isEmpty()) {
+      return running(serves ? "the cluster serves; waiting for " + String.join(", ", awaited) : "waiting for a leader");
+    }
+    String rest = silent.isEmpty() ? "" : ". These members follow when they return: " + String.join(", ", silent);
+    return CommandResponse.newBuilder()
+        .setState(CommandResponse.State.DONE)
+        .setProgress("the " + Lineages.nameOf(plan.getResult().getCommand()) + " is complete" + rest);
+  }
+
+  private boolean hasArrived(MemberState state, Machine machine) {
+    boolean isVoter = !Roles.isReplica(plan.getResult(), machine.getPeerUrlsList(), state.getHasReplicaFlag());
+    return state.getIsReady()
+        && state.getClusterId() == plan.getResult().getClusterId()
+        && state.getMembersList().stream()
+            .anyMatch(member -> member.getId() == state.getMemberId() && member.getIsLearner() != isVoter);
+  }
+
+  static CommandResponse.Builder running(String progress) {
+    return CommandResponse.newBuilder().setState(CommandResponse.State.RUNNING).setProgress(progress);
+  }
+
+  private static EtcdException failure(String why) {
+    return EtcdException.of(GrpcCode.ABORTED, why);
+  }
+}

@@ -1,0 +1,122 @@
+package dev.kvorum.ctl;
+
+import dev.kvorum.api.Pb;
+import dev.kvorum.api.ProtoWriter;
+import dev.kvorum.cli.Command;
+import dev.kvorum.cli.Flag;
+import dev.kvorum.cli.Invocation;
+import dev.kvorum.cli.ToolException;
+import dev.kvorum.env.TimeText;
+import java.io.IOException;
+import java.text.ParseException;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// The flags and the help of `cluster restore`, `recover` and `switchover`. etcd's `etcdctl` does not have them.
+final class ClusterCommands {
+  private static final String COMMON =
+      """
+
+      Without --yes, it prints the plan and changes nothing. After an interruption, the same command
+      finishes the work. Replaced data is kept in <data-dir>/set-aside. All members need --self-heal and
+      --cluster-commands, and the caller needs the root role.""";
+
+  private ClusterCommands() {}
+
+  static Command.Group group() {
+    Flag yes = Flag.truth("yes", "carry the plan out");
+    Flag voters = Flag.texts("voters", "", "the names of the future voters; all others become read replicas");
+    Flag founderLost = Flag.truth("founder-lost", "the founder of an unfinished restore or recovery is lost for good");
+    Command restore =
+        new Command(
+                "restore", "[options]", "Takes the running cluster back to a moment of its backup, or to a snapshot",
+                Flag.number("revision", 0, "the revision to restore from the backup"),
+                Flag.text("time", "", "the time to restore from the backup, such as 2026-03-01T14:30:00Z"),
+                Flag.text("history", "", "the history in the backup, if it is not that of this cluster"),
+                Flag.text("snapshot", "", "a snapshot file, of Kvorum or of etcd"),
+                Flag.truth("skip-hash-check", "accept a snapshot without a checksum, such as a member's db file"),
+                founderLost, yes)
+            .taking(0)
+            .withDetails(
+                """
+                Takes the running cluster back to a moment of its backup, or to a snapshot file. All later
+                changes are lost. The cluster serves until the data has been verified.
+                """ + COMMON);
+    Command recover =
+        new Command(
+                "recover", "[options]", "Continues from the survivors after the loss of a majority",
+                voters, Flag.truth("ignore-backup", "continue from the best log, even if the backup is further"),
+                founderLost, yes)
+            .taking(0)
+            .withDetails(
+                """
+                Continues after the loss of a majority, from the best log of all survivors, or from the backup
+                if that is further. If only read replicas are left, they become the voters.
+                """ + COMMON);
+    Command switchover =
+        new Command("switchover", "[options]", "Makes the read replicas voters, and the voters replicas", voters, yes)
+            .taking(0)
+            .withDetails(
+                """
+                Makes the read replicas voters, and the voters read replicas. All members must be healthy.
+                Nothing is lost, and revisions and leases continue.
+                """ + COMMON);
+    return Command.Group.unabbreviated(
+        "Emergency commands",
+        Command.parent(
+            "cluster", "Restores or recovers a cluster, or moves it to another site", restore, recover, switchover));
+  }
+
+  static void restore(Invocation call) throws ToolException, IOException, InterruptedException {
+    boolean hasMoment = Stream.of("revision", "time", "history").anyMatch(call.flags()::isGiven);
+    if (hasMoment == call.flags().isGiven("snapshot")
+        || (call.flags().isGiven("revision") && call.flags().isGiven("time"))) {
+      throw new ArgumentsException("give one of --revision, --time and --snapshot, or --history for its latest moment");
+    } else if (call.flags().isGiven("revision") && call.number("revision") < 1) {
+      throw new ArgumentsException("--revision must be at least 1");
+    }
+    ProtoWriter command = begin(Pb.ClusterCommand.Kind.RESTORE);
+    command.flag(Pb.ClusterCommand.IS_FOUNDER_LOST, call.truth("founder-lost"));
+    command.number(Pb.ClusterCommand.REVISION, call.number("revision"));
+    command.number(Pb.ClusterCommand.TIME_MILLIS, call.flags().isGiven("time") ? parseTime(call.text("time")) : 0);
+    command.text(Pb.ClusterCommand.HISTORY, call.text("history"));
+    SnapshotSource snapshot =
+        hasMoment ? null : SnapshotSource.read(call.text("snapshot"), call.truth("skip-hash-check"));
+    if (snapshot != null) {
+      command.number(Pb.ClusterCommand.SNAPSHOT_BYTES, snapshot.databaseBytes());
+      command.bytes(Pb.ClusterCommand.SNAPSHOT_SHA256, snapshot.sha256().array());
+    }
+    ClusterRun.run(call, command.toByteArray(), snapshot);
+  }
+
+  private static long parseTime(String text) throws ArgumentsException {
+    try {
+      return Math.max(1, TimeText.parse(text));
+    } catch (ParseException e) {
+      throw new ArgumentsException(
+          "--time needs a date, a time and a zone, as in 2026-03-01T14:30:00Z: " + e.getMessage());
+    }
+  }
+
+  static void recover(Invocation call) throws ToolException, IOException, InterruptedException {
+    ProtoWriter command = withVoters(call, begin(Pb.ClusterCommand.Kind.RECOVER));
+    command.flag(Pb.ClusterCommand.IS_FOUNDER_LOST, call.truth("founder-lost"));
+    command.flag(Pb.ClusterCommand.IGNORES_BACKUP, call.truth("ignore-backup"));
+    ClusterRun.run(call, command.toByteArray(), null);
+  }
+
+  static void switchover(Invocation call) throws ToolException, IOException, InterruptedException {
+    ClusterRun.run(call, withVoters(call, begin(Pb.ClusterCommand.Kind.SWITCHOVER)).toByteArray(), null);
+  }
+
+  private static ProtoWriter begin(int kind) {
+    ProtoWriter command = new ProtoWriter(64);
+    command.number(Pb.ClusterCommand.KIND, kind);
+    return command;
+  }
+
+  private static ProtoWriter withVoters(Invocation call, ProtoWriter command) {
+    new TreeSet<>(call.flags().texts("voters")).forEach(name -> command.text(Pb.ClusterCommand.VOTERS, name));
+    return command;
+  }
+}
