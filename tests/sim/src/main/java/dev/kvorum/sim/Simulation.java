@@ -21,6 +21,7 @@ import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.CommonFaultRun;
 import dev.kvorum.sim.cluster.CopiedVolumes;
 import dev.kvorum.sim.cluster.Node;
+import dev.kvorum.sim.cluster.OperatorRun;
 import dev.kvorum.sim.cluster.Scenario;
 import dev.kvorum.sim.cluster.SelfHealing;
 import dev.kvorum.sim.cluster.Trouble;
@@ -42,6 +43,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// One seed's story, in two acts.
@@ -61,6 +63,7 @@ public final class Simulation {
   private static final int COPIES_ONE_IN = 2;
   private static final int CUTS_ONE_IN = 3;
   private static final int COMMON_FAULT_ONE_IN = 3;
+  private static final int OPERATOR_ONE_IN = 4;
   private static final int LATE_READERS = 10;
   private static final int LATE_WRITERS = 2;
   private static final long LATE_PAUSE_NANOS = 20_000_000;
@@ -93,6 +96,7 @@ public final class Simulation {
   private final Zones zones;
   private final SplittableRandom random;
   private boolean examined;
+  private long finalRevision;
 
   /// What came of a seed.
   ///
@@ -187,23 +191,21 @@ public final class Simulation {
   /// @param membersMax the most members that found a cluster
   /// @param sink hears the trace; null for silence
   public static Outcome play(long seed, int membersMax, @Nullable Consumer<String> sink) {
+    return play(seed, membersMax, sink, simulation -> simulation.allRuns(seed));
+  }
+
+  /// Plays only the [OperatorRun] of `seed`. [#play] includes it for some seeds.
+  public static Outcome playOperator(long seed, int membersMax, @Nullable Consumer<String> sink) {
+    return play(seed, membersMax, sink, simulation -> simulation.operator(seed));
+  }
+
+  private static Outcome play(
+      long seed, int membersMax, @Nullable Consumer<String> sink, Function<Simulation, @Nullable Finding> runs) {
     Simulation simulation = new Simulation(seed, membersMax, sink);
     Logs.to(simulation.trace, simulation.scheduler);
     Finding finding;
-    long revision = 0;
     try {
-      simulation.parts();
-      finding = simulation.acts();
-      if (finding == null) {
-        revision = judges(simulation.cluster, simulation.memory).judge().revision();
-        finding = simulation.copiedVolumes();
-      }
-      if (finding == null) {
-        finding = simulation.starvation();
-      }
-      if (finding == null) {
-        finding = simulation.commonFault();
-      }
+      finding = runs.apply(simulation);
     } catch (Finding.Found found) {
       finding = Objects.requireNonNullElse(simulation.cluster.finding(), found.finding());
     } catch (RuntimeException | Error e) {
@@ -219,11 +221,37 @@ public final class Simulation {
             simulation.trace.hash(),
             simulation.trace.events(),
             simulation.memory.operations().size(),
-            revision,
+            simulation.finalRevision,
             simulation.trouble.happened(),
             simulation.cluster.counts());
     simulation.cluster.end();
     return outcome;
+  }
+
+  private @Nullable Finding allRuns(long seed) {
+    parts();
+    Finding finding = acts();
+    if (finding == null) {
+      finalRevision = judges(cluster, memory).judge().revision();
+      finding = copiedVolumes();
+    }
+    if (finding == null) {
+      finding = starvation();
+    }
+    if (finding == null) {
+      finding = commonFault();
+    }
+    return finding == null && seed % OPERATOR_ONE_IN == 0 ? operator(seed) : finding;
+  }
+
+  /// Its randomness does not depend on the runs before it, so it can be played alone.
+  private @Nullable Finding operator(long seed) {
+    SplittableRandom own = new SplittableRandom(~seed);
+    Cluster operated = new Cluster(new Scheduler(own.split(), trace), own.split(), scenario.withCommands(own));
+    Logs.to(trace, operated.scheduler());
+    new OperatorRun(operated, own.split()).play(heard -> judges(operated, heard).judge());
+    operated.counts().keySet().forEach(cluster::countOnce);
+    return operated.finding();
   }
 
   static Judges judges(Cluster cluster, Memory memory) {

@@ -13,6 +13,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///     --members N           clusters of N members at most (7)
 ///     --keep-going          goes on after a finding
 ///     --jobs N              plays that many at a time (as many as there are processors)
+///     --operator            plays only the run with `etcdctl cluster`, also for named seeds
 /// ```
 ///
 /// Exits 0 when nothing was found, 1 when something was, 2 when it does not understand.
@@ -38,13 +40,14 @@ public final class Simulator {
   private static final int PROGRESS_SEEDS = 1_000;
 
   private static final String USAGE =
-      "usage: bin/sim [-v] SEED... [--members N]\n"
-          + "       bin/sim --seeds N [--start S] [--minutes M] [--members N] [--keep-going] [--jobs N]";
+      "usage: bin/sim [-v] SEED... [--members N] [--operator]\n"
+          + "       bin/sim --seeds N [--start S] [--minutes M] [--members N] [--keep-going] [--jobs N] [--operator]";
 
   private final PrintStream out = new PrintStream(new java.io.FileOutputStream(java.io.FileDescriptor.out), true, StandardCharsets.UTF_8);
   private final List<Long> seeds;
   private final boolean told;
   private final boolean keepGoing;
+  private final boolean isOperatorOnly;
   private final long count;
   private final long start;
   private final double minutes;
@@ -55,6 +58,7 @@ public final class Simulator {
     boolean hasBatchOption = Stream.of("--start", "--minutes", "--keep-going", "--jobs").anyMatch(arguments::has);
     told = arguments.isGiven("-v");
     keepGoing = arguments.isGiven("--keep-going");
+    isOperatorOnly = arguments.isGiven("--operator");
     count = arguments.longNumber("--seeds", 0, 1, Long.MAX_VALUE);
     start = arguments.seed("--start", new SecureRandom().nextLong() >>> 24);
     minutes = arguments.decimal("--minutes", Double.MAX_VALUE, 0.001, 1e9);
@@ -77,10 +81,14 @@ public final class Simulator {
     return seeds.isEmpty() ? runMany() : runSome();
   }
 
+  private Simulation.Outcome play(long seed, @Nullable Consumer<String> sink) {
+    return isOperatorOnly ? Simulation.playOperator(seed, membersMax, sink) : Simulation.play(seed, membersMax, sink);
+  }
+
   private boolean runSome() {
     boolean well = true;
     for (long seed : seeds) {
-      Simulation.Outcome outcome = Simulation.play(seed, membersMax, told ? out::println : null);
+      Simulation.Outcome outcome = play(seed, told ? out::println : null);
       out.println(describe(outcome));
       well &= outcome.finding() == null;
     }
@@ -112,7 +120,7 @@ public final class Simulator {
 
     void play() {
       for (OptionalLong seed = next(); seed.isPresent(); seed = next()) {
-        ended(Simulation.play(seed.getAsLong(), membersMax, null));
+        ended(Simulator.this.play(seed.getAsLong(), null));
       }
     }
 
@@ -181,7 +189,7 @@ public final class Simulator {
           + ": nothing found"
           + outcome.excuses().stream().map(excuse -> "; excused: " + excuse.label()).collect(Collectors.joining());
     }
-    String members = membersMax == MEMBERS_MAX ? "" : " --members " + membersMax;
+    String members = (membersMax == MEMBERS_MAX ? "" : " --members " + membersMax) + (isOperatorOnly ? " --operator" : "");
     return "FOUND by " + finding.judge() + ": " + finding.message() + "\n  " + story + "\n  replay: bin/sim" + members + " "
         + outcome.seed();
   }

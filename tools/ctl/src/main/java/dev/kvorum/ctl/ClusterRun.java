@@ -107,11 +107,13 @@ final class ClusterRun {
   /// The member that has made the plan begins it. The members restart during the work, so any may tell the progress.
   private void carryOut(String planner, byte[] plan) throws ToolException, IOException, InterruptedException {
     boolean hasBegun = false;
+    boolean isReported = false;
     long offset = -1;
     Session member = cluster.to(planner);
     try {
       for (int turn = cluster.endpoints().indexOf(planner); ; ) {
         ProtoWriter request = request(plan);
+        request.flag(Pb.CommandRequest.IS_REPORTED, isReported);
         if (offset >= 0 && snapshot != null) {
           request.number(Pb.CommandRequest.OFFSET, offset);
           request.bytes(Pb.CommandRequest.DATA, snapshot.partAt(offset));
@@ -123,9 +125,10 @@ final class ClusterRun {
           offset = state == Pb.CommandResponse.State.NEEDS_DATA ? response.number(Pb.CommandResponse.OFFSET) : -1;
           hasBegun |= offset < 0;
           show(response.text(Pb.CommandResponse.PROGRESS));
-          if (state == Pb.CommandResponse.State.DONE) {
+          if (isReported) {
             return;
           }
+          isReported = state == Pb.CommandResponse.State.DONE;
         } catch (CallException e) {
           requirePassing(e, hasBegun);
           member.close();
@@ -134,7 +137,7 @@ final class ClusterRun {
         }
         if (System.nanoTime() - progressNanos > STALL_LIMIT.toNanos()) {
           throw new ToolException(ExitStatus.ERROR, "no progress for ten minutes; the same command waits again");
-        } else if (offset < 0) {
+        } else if (offset < 0 && !isReported) {
           Thread.sleep(POLL);
         }
       }

@@ -143,6 +143,7 @@ public final class AutoStart {
     own.members().forEach(member -> peers.learn(member.peerUrlsOrNone()));
     boolean isRolledBack = false;
     boolean isOwn = !Ownership.isOfOtherMember(config, own.memberId(), own.members());
+    boolean isLeaving = roles.isDemoted() && (own.isVoter() || directory.leavingId().first() == own.memberId());
     long completeSinceNanos = world.clock().nanos();
     while (true) {
       boolean isCopy = isRolledBack || !(directory.read() instanceof State.Original);
@@ -154,7 +155,7 @@ public final class AutoStart {
           peers.askAll(
               other -> StartRules.isLeaderOf(own.clusterId(), other),
               other -> StartRules.isOutsider(config, own, other));
-      if (own.isVoter() && roles.isDemoted() && answers.statuses().anyMatch(other -> letsLeave(own, other))) {
+      if (isLeaving && answers.statuses().anyMatch(other -> letsLeave(own, other))) {
         mayLeave = false;
         throw new ObsoleteDataException(OldData.DEMOTED, "an operator has made this voter a read replica");
       }

@@ -5,8 +5,10 @@ import dev.kvorum.healing.health.ClusterHealth;
 import dev.kvorum.healing.health.HealthReader;
 import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
+import dev.kvorum.member.bootstrap.MemberDirectory;
 import dev.kvorum.state.membership.MembershipChange;
 import dev.kvorum.state.membership.MembershipView;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out the [DemotionRules] in a running member. Its next [AutoStart] makes it a read replica. Owned by the
@@ -47,18 +49,27 @@ public final class Demotion {
   }
 
   private void act(DemotionRules.Decision decision) {
-    Runnable again = () -> local.loop().execute(this::start);
     switch (decision) {
       case DemotionRules.Decision.Wait() -> start();
-      case DemotionRules.Decision.Transfer(long targetId) -> actions.moveLeader(targetId, again, why -> again.run());
+      case DemotionRules.Decision.Transfer(long targetId) -> actions.moveLeader(targetId, this::start, why -> start());
       case DemotionRules.Decision.Leave() -> {
         long freeBytes = new SetAside(local.world(), local.config()).freeBytes();
         JoinRequest check =
             JoinService.request(roles.config(true), JoinRequest.Kind.CHECK, local.memberId(), freeBytes);
         leader.ask(check.toBuilder().setIsDemoted(true).build(), actions::restart, this::step);
       }
-      case DemotionRules.Decision.RemoveSelf() ->
-          actions.changeMembers(MembershipChange.remove(0, local.memberId()), actions::abandon, why -> again.run());
+      case DemotionRules.Decision.RemoveSelf() -> local.storage().diskLoop().execute(this::removeSelf);
+    }
+  }
+
+  /// On the disk loop.
+  private void removeSelf() {
+    try {
+      new MemberDirectory(local.world().disk(), local.config()).leavingId().write(local.memberId());
+      MembershipChange removal = MembershipChange.remove(0, local.memberId());
+      local.loop().execute(() -> actions.changeMembers(removal, actions::abandon, why -> start()));
+    } catch (IOException e) {
+      local.loop().execute(() -> leader.waitBecause(Obstacles.diskFailure(e), this::step));
     }
   }
 }

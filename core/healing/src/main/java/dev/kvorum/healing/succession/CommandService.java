@@ -191,6 +191,12 @@ public final class CommandService {
     ClusterCommand command = plan.getResult().getCommand();
     if (!command.equals(request.getCommand())) {
       throw EtcdException.of(GrpcCode.INVALID_ARGUMENT, "the plan is that of another command");
+    } else if (request.getIsReported()) {
+      Lineage result = machines.askParticipants(plan, machines.query()).resultOf(plan);
+      if (result != null) {
+        machines.spread(result.toBuilder().setIsReported(true).build());
+      }
+      return CommandResponse.newBuilder().setState(CommandResponse.State.DONE);
     } else if (!plans.contains(plan)) {
       return progress(plan);
     }
@@ -230,18 +236,13 @@ public final class CommandService {
 
   private CommandResponse.Builder progress(Plan plan) throws IOException {
     Machines.Replies replies = machines.askParticipants(plan, machines.query());
-    Lineage result = replies.resultOf(plan);
-    Stage stage = new Stage(Lineages.idOf(plan), result != null);
+    Stage stage = new Stage(Lineages.idOf(plan), replies.resultOf(plan) != null);
     if (!stage.equals(followed)) {
       followed = stage;
       followedSinceNanos = world.clock().nanos();
     }
     boolean isOverdue = world.clock().nanos() - followedSinceNanos >= JOIN_WAIT * config.raft().electionNanos();
-    CommandResponse.Builder progress = new ProgressRules(plan, replies, isOverdue).decide();
-    if (result != null && progress.getState() == CommandResponse.State.DONE) {
-      machines.spread(result.toBuilder().setIsReported(true).build());
-    }
-    return progress;
+    return new ProgressRules(plan, replies, isOverdue).decide();
   }
 
   void close() {

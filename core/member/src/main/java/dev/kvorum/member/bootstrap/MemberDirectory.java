@@ -72,6 +72,11 @@ public record MemberDirectory(Disk disk, MemberConfig config) {
     return new NumberMarker(disk, config.memberDir(), "force-flag-");
   }
 
+  /// The ID of a voter that removes itself to become a read replica. Any other removed member stays out.
+  public NumberMarker leavingId() {
+    return new NumberMarker(disk, config.memberDir(), "leaving-");
+  }
+
   /// A hash of the addresses in `--initial-cluster` that had no member while this member last served.
   public NumberMarker staleList() {
     return new NumberMarker(disk, config.memberDir(), "stale-list-");

@@ -69,6 +69,8 @@ public final class Cluster {
   private final List<Stall> stalls = new ArrayList<>();
   private Consumer<Node> catchingUp = node -> {};
   private Consumer<Node> leading = node -> {};
+  private Consumer<Node> startListener = node -> {};
+  private BiConsumer<Node, Member> upListener = (node, member) -> {};
   private BiConsumer<Node, HealingEvent> healingListener = (node, event) -> {};
   private Function<Node, @Nullable BackupTarget> backups = node -> null;
   private ToLongFunction<Node> priorities = node -> 0;
@@ -227,6 +229,24 @@ public final class Cluster {
 
   public Set<Excuse> excuses() {
     return excuses;
+  }
+
+  /// @param listener hears of each new process, before it runs
+  void onStarting(Consumer<Node> listener) {
+    startListener = listener;
+  }
+
+  void starting(Node node) {
+    startListener.accept(node);
+  }
+
+  void onUp(BiConsumer<Node, Member> listener) {
+    upListener = listener;
+  }
+
+  void started(Node node, Member member) {
+    healingJudge.started(node, member);
+    upListener.accept(node, member);
   }
 
   void onHealingStep(BiConsumer<Node, HealingEvent> listener) {
@@ -394,6 +414,10 @@ public final class Cluster {
   /// From now on, the findings of other judges do not count.
   void judgeOnly(Set<String> judges) {
     applies = judges::contains;
+  }
+
+  void judgeExcept(Set<String> judges) {
+    applies = judge -> !judges.contains(judge);
   }
 
   public void found(String judge, String message) {

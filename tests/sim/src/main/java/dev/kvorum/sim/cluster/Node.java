@@ -1,14 +1,20 @@
 package dev.kvorum.sim.cluster;
 
+import dev.kvorum.api.healingpb.Lineage;
 import dev.kvorum.backup.ship.BackupStatus;
 import dev.kvorum.backup.ship.BackupTarget;
 import dev.kvorum.backup.ship.ContinuousBackup;
 import dev.kvorum.backup.start.AutoRestore;
+import dev.kvorum.backup.start.StoreReader;
 import dev.kvorum.healing.Healing;
 import dev.kvorum.healing.join.AutoStart;
+import dev.kvorum.healing.join.Roles;
 import dev.kvorum.healing.join.StartHooks;
+import dev.kvorum.healing.succession.CommandService;
+import dev.kvorum.healing.succession.Succession;
 import dev.kvorum.member.Extension;
 import dev.kvorum.member.Member;
+import dev.kvorum.member.bootstrap.BackupAccess;
 import dev.kvorum.member.bootstrap.DamagedDataException;
 import dev.kvorum.member.bootstrap.Origin;
 import dev.kvorum.member.bootstrap.RestoreSource;
@@ -41,12 +47,14 @@ import dev.kvorum.state.membership.MembershipView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A machine: one disk, one clock, and now and then a process with a member in it.
@@ -80,6 +88,9 @@ public final class Node {
   private @Nullable LatentDisk latent;
   private @Nullable SimLinks links;
   private @Nullable Member member;
+  private @Nullable Succession succession;
+  /// Whether the client port of a member that is not ready accepts an operator.
+  private boolean acceptsOperator;
   private ConfState configuration = ConfState.EMPTY;
   private boolean ready;
   private boolean everReady;
@@ -183,6 +194,15 @@ public final class Node {
     return phase == Phase.UP && ready;
   }
 
+  /// What serves `etcdctl cluster` at its client port now, or null.
+  @Nullable CommandService commands() {
+    return succession != null && (isReady() || acceptsOperator) ? succession.commands() : null;
+  }
+
+  Lineage lineage() {
+    return succession == null ? Lineage.getDefaultInstance() : succession.lineage();
+  }
+
   public boolean wasEverReady() {
     return everReady;
   }
@@ -259,6 +279,7 @@ public final class Node {
     process.onDeath(() -> died(process));
     scheduler.trace().event(scheduler.now(), lifeName, "starts", 0, 0);
     cluster.configurations().starts(name);
+    cluster.starting(this);
     scheduler.spawn(process, lifeName + "/main", () -> run(process, view, net));
   }
 
@@ -292,28 +313,42 @@ public final class Node {
           target != null && cluster.restoresAutomatically() && !isReadReplica()
               ? new AutoRestore(context.world(), config, target, Runnable::run)
               : null;
+      Succession commands = config.healing().allowsCommands() ? newSuccession(context, net, target) : null;
+      succession = commands;
       Startup startup =
           config.healing().autoJoin()
-              ? AutoStart.through(net.startup(), source, StartHooks.NONE)
+              ? AutoStart.through(net.startup(), source, commands == null ? StartHooks.NONE : commands)
               : Startup.of(this::origin);
+      Roles roles = commands == null ? Roles.byFlags(config) : commands.roles();
       Extension.Factory extensions =
           (local, actions) ->
-              target == null
-                  ? List.of(new Healing(local, actions))
-                  : List.of(new Healing(local, actions), new ContinuousBackup(local, target));
+              Stream.<@Nullable Extension>of(
+                      new Healing(local, actions, roles), commands == null ? null : commands.extension(local, actions),
+                      target == null ? null : new ContinuousBackup(local, target))
+                  .filter(Objects::nonNull)
+                  .toList();
       Member started = Member.start(context, config, startup, extensions);
       cluster.scenario().noise().setQuota(started);
       member = started;
       id = started.memberId();
       phase = Phase.UP;
       scheduler.trace().event(scheduler.now(), process.name(), "is up", id, 0);
-      cluster.healingJudge().started(this, started);
+      cluster.started(this, started);
+      if (startsAgain) {
+        stop(); // it has asked for that before its start had returned
+      }
     } catch (IOException | RuntimeException e) {
       if (!isTheDisks(e)) {
         cluster.found("starts", name + " does not start: " + Finding.stackOf(e));
       }
       process.kill("cannot start: " + e);
     }
+  }
+
+  private Succession newSuccession(MemberContext context, SimLinks net, @Nullable BackupTarget target) {
+    BackupAccess backup = target == null ? null : new StoreReader(context.world().disk(), config, target, Runnable::run);
+    return new Succession(
+        context.world(), config, net.startup(), backup, context.credentials(), open -> acceptsOperator = open != null);
   }
 
   /// Null unless the member runs with a backup.
@@ -498,6 +533,8 @@ public final class Node {
       latent = null;
       links = null;
       member = null;
+      succession = null;
+      acceptsOperator = false;
       ready = false;
       if (phase != Phase.REMOVED) {
         phase = Phase.DOWN;

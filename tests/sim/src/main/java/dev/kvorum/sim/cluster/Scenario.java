@@ -7,6 +7,7 @@ import dev.kvorum.raft.RaftConfig;
 import dev.kvorum.sim.net.Weather;
 import dev.kvorum.sim.world.LatentDisk;
 import dev.kvorum.wal.WalOptions;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /// The shape of one run: all that is drawn once, before anything happens.
@@ -233,5 +234,16 @@ public record Scenario(
         new Extras(
             false, false, Extras.QUOTA_NONE, false, false, false, false, true, false, false, false, false, false),
         new HealingPlan(HealingOptions.DEFAULT, size, 0, false, false, false), noise.withoutQuota());
+  }
+
+  /// Some voters with `--cluster-commands`, the same disks and weather, and no faults of their own.
+  public Scenario withCommands(SplittableRandom random) {
+    int size = List.of(1, 2, 3, 3, 3, 3, 5).get(random.nextInt(7));
+    HealingOptions options = HealingOptions.DEFAULT.withSelfHeal().withCommands();
+    return new Scenario(
+        size, 0, 0, 0, 0, keys, 40, drift, preVote, false, false, snapshotCount, snapshotCatchupEntries,
+        backendBatchNanos, backendBatchOperations, compactionBatchLimit, progressNotifyNanos, 0, LatentDisk.Speed.QUICK,
+        weather, sizes, withoutFaults(random).extras, new HealingPlan(options, size, 0, false, false, false),
+        NoisePlan.NONE);
   }
 }
