@@ -53,6 +53,7 @@ class BadInputTest {
     assertRefused(b -> b.flag("log-level", "debug"), "log-level", "application's logging");
     assertRefused(b -> b.flag("memory-mlock", "true"), "whole process");
     assertRefused(b -> b.flag("enable-distributed-tracing", "true"), "not available");
+    assertRefused(b -> b.flag("cluster-commands", "true"), "not available");
   }
 
   @Test

@@ -70,6 +70,20 @@ class SetAsideTest {
   }
 
   @Test
+  void plannedEntriesCountNeitherTowardsTheLimitNorTowardsTheBackoff() throws IOException {
+    moveData(config);
+    clock.seconds += 10;
+    for (int i = 0; i < 3; i++) {
+      create(config.snapDir(), "db");
+      open(config).movePlanned();
+      assertThat(open(config).obstacle()).isNull();
+    }
+    assertThat(open(config).count()).isEqualTo(4);
+    moveData(config);
+    assertThat(open(config).obstacle()).asString().contains("less than 20s ago");
+  }
+
+  @Test
   void aClockThatWasSetBackCostsOneBackoff() throws IOException {
     moveData(config);
     clock.wallOffsetSeconds = 0;

@@ -1,0 +1,51 @@
+package dev.kvorum.healing.succession;
+
+import static dev.kvorum.healing.succession.TestStates.CLUSTER;
+import static dev.kvorum.healing.succession.TestStates.empty;
+import static dev.kvorum.healing.succession.TestStates.joined;
+import static dev.kvorum.healing.succession.TestStates.log;
+import static dev.kvorum.healing.succession.TestStates.pledged;
+import static dev.kvorum.healing.succession.TestStates.recovery;
+import static dev.kvorum.healing.succession.TestStates.replies;
+import static dev.kvorum.healing.succession.TestStates.running;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.api.healingpb.Lineage;
+import dev.kvorum.api.healingpb.MemberState;
+import dev.kvorum.api.healingpb.Plan;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PledgeRulesTest {
+  private final Plan plan = recovery();
+
+  @Test
+  void aMemberPledgesOnlyAsItWasSurveyed() {
+    assertThat(PledgeRules.refusal(plan, running(1, 5, 5).build())).isNull();
+    assertThat(PledgeRules.refusal(plan, running(2, 5, 5).setRunId(0).build())).isNull();
+    assertThat(PledgeRules.refusal(plan, running(2, 5, 5).setHasLeader(true).build())).contains("has a leader again");
+    for (MemberState.Builder changed :
+        List.of(
+            running(1, 5, 5).setRunId(0), running(2, 5, 5).setClusterId(88), empty(2), running(3, 5, 5),
+            running(9, 5, 5), running(2, 5, 5).setLineage(Lineage.newBuilder().setPlanId(8).setClusterId(88)))) {
+      assertThat(PledgeRules.refusal(plan, changed.build())).contains("has changed");
+    }
+  }
+
+  @Test
+  void theFounderObjectsIfALogHasGrownBeyondItsSource() {
+    MemberState.Builder longer = pledged(2).setLog(log(1, "111"));
+    assertThat(PledgeRules.objection(plan, replies(pledged(2), pledged(1)))).isNull();
+    assertThat(PledgeRules.objection(plan, replies(pledged(1), longer))).contains("the logs have changed");
+    Plan fromBackup = plan.toBuilder().setBackupEnd(empty(0).setClusterId(CLUSTER).setLog(log(3, "111"))).build();
+    assertThat(PledgeRules.objection(fromBackup, replies(pledged(1), longer))).isNull();
+    assertThat(PledgeRules.objection(fromBackup, replies(pledged(1).setLog(log(1, "1111"))))).isNotNull();
+  }
+
+  @Test
+  void aPlanIsWithdrawnOnlyByAFounderWithItsOldDataAndWithoutThePlan() {
+    assertThat(PledgeRules.isWithdrawn(plan, running(1, 5, 5).build())).isTrue();
+    assertThat(List.of(pledged(1), joined(1, 1), running(1, 5, 5).setLineage(plan.getResult()), empty(1)))
+        .noneMatch(founder -> PledgeRules.isWithdrawn(plan, founder.build()));
+  }
+}
