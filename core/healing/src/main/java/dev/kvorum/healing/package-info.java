@@ -1,8 +1,8 @@
 /// Finds damage, and repairs a member and its cluster (ADR 17): start at [Healing].
 ///
 /// `health` asks how the members are. `log` compares their logs, and `compare` their data. `join` brings members into
-/// the cluster, `space` recovers space, and `disk` replaces a slow leader. Each step that can lose data is decided by a
-/// pure function: `LogOutlines.conflict`, `StartRules`, `EntryRules`, `JoinRules`, `Agreement.of` and `Mismatch.of`.
+/// the cluster, `space` recovers space, and `succession` serves `etcdctl cluster`. Each step that can lose data is
+/// decided by a pure function, such as `LogOutlines.conflict`, `StartRules`, `EntryRules`, `JoinRules` and `Mismatch.of`.
 @NullMarked
 package dev.kvorum.healing;
 

@@ -189,7 +189,8 @@ public final class Simulator {
           + ": nothing found"
           + outcome.excuses().stream().map(excuse -> "; excused: " + excuse.label()).collect(Collectors.joining());
     }
-    String members = (membersMax == MEMBERS_MAX ? "" : " --members " + membersMax) + (isOperatorOnly ? " --operator" : "");
+    String members =
+        (membersMax == MEMBERS_MAX ? "" : " --members " + membersMax) + (isOperatorOnly ? " --operator" : "");
     return "FOUND by " + finding.judge() + ": " + finding.message() + "\n  " + story + "\n  replay: bin/sim" + members + " "
         + outcome.seed();
   }

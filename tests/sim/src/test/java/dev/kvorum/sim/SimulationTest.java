@@ -32,6 +32,16 @@ class SimulationTest {
   }
 
   @SeededTest
+  void theRunsWithAnOperatorFindNothing(long first) {
+    for (long seed = first; seed < first + SEEDS; seed++) {
+      Simulation.Outcome outcome = Simulation.playOperator(seed, Simulator.MEMBERS_MAX, null);
+
+      assertThat(outcome.finding()).as("replay: bin/sim --operator %d", seed).isNull();
+      assertThat(outcome.counts()).containsKey("run: operator");
+    }
+  }
+
+  @SeededTest
   void aSeedIsTheSameStoryTwiceAlsoIfItsTraceIsPrinted(long seed) {
     List<String> lines = new ArrayList<>();
     assertThat(Simulation.play(seed, Simulator.MEMBERS_MAX, lines::add)).as("seed %d", seed).isEqualTo(outcomeOf(seed));

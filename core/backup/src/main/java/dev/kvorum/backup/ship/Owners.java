@@ -2,6 +2,7 @@ package dev.kvorum.backup.ship;
 
 import dev.kvorum.api.backuppb.Owner;
 import dev.kvorum.member.MemberView;
+import dev.kvorum.member.config.MemberConfig;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -15,9 +16,11 @@ final class Owners {
     local.state().membership().others(local.memberId()).stream()
         .filter(member -> !member.isLearner())
         .forEach(member -> urls.addAll(member.peerUrlsOrNone()));
-    if (!local.config().cluster().initial().containsKey(local.config().name())) {
+    MemberConfig config = local.config();
+    if (!config.cluster().initial().containsKey(config.name())
+        && local.world().disk().exists(config.successionFile())) {
       // A former read replica. The listed members must not take the history before this one for the latest.
-      local.config().cluster().initial().values().forEach(urls::addAll);
+      config.cluster().initial().values().forEach(urls::addAll);
     }
     return Owner.newBuilder().addAllPeerUrls(urls).setTokenHash(local.config().cluster().tokenHash()).build();
   }

@@ -38,22 +38,26 @@ public record StoreReader(Disk disk, MemberConfig config, BackupTarget target, E
     for (History history : historiesOf(clusterIds)) {
       HistoryEnd end = HistoryEnd.read(history);
       if (end != null && end.hasSnapshot()) {
-        return point(history, end.last().end(), lastTerm(history, end.last()), 0);
+        return point(history, end.last().end(), lastTerm(history, end.last().index()), 0);
       }
     }
     return null;
   }
 
-  /// The segments of an idle cluster have no entries, and are passed over within one directory.
-  private static long lastTerm(History history, ObjectName last) throws IOException {
-    for (ObjectName name : history.objectsIn(last.directory()).descendingKeySet()) {
-      if (name.hasEntries() && name.index() == last.index()) {
-        ByteBuffer records = history.readSegment(name).records().duplicate();
-        LogRecord record = LogRecord.next(records);
-        while (records.hasRemaining()) {
-          record = LogRecord.next(records);
+  /// Passes over the segments of an idle cluster, which have no entries.
+  private static long lastTerm(History history, long lastIndex) throws IOException {
+    for (String directory : history.logDirectories().reversed()) {
+      for (ObjectName name : history.objectsIn(directory).descendingKeySet()) {
+        if (name.index() < lastIndex) {
+          return 0;
+        } else if (name.index() == lastIndex && name.hasEntries()) {
+          ByteBuffer records = history.readSegment(name).records().duplicate();
+          LogRecord record = LogRecord.next(records);
+          while (records.hasRemaining()) {
+            record = LogRecord.next(records);
+          }
+          return record.entry().term();
         }
-        return record.entry().term();
       }
     }
     return 0;

@@ -240,8 +240,8 @@ public final class AutoStart {
   }
 
   private Startup.Result finish(Bootstrap boot, boolean needsCheck) throws IOException {
-    hooks.opened(boot);
     try {
+      hooks.opened(boot);
       ClusterMember self = boot.machine().membership().view().member(boot.memberId());
       MemberConfig actual = self != null && !self.isLearner() && roles.isDemoted() ? roles.config(false) : config;
       Startup.Check unchecked = boot.forced() ? Startup.Check.FORCED : Startup.Check.SETTLED;

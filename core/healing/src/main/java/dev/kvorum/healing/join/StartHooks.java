@@ -24,7 +24,7 @@ public interface StartHooks {
     return Lineage.getDefaultInstance();
   }
 
-  /// Before the data directory is read.
+  /// Before the data directory is read. Blocks while the member is pledged to a plan.
   ///
   /// @return whether the member has just founded a successor
   default boolean begin(HealingLog log) throws IOException {
@@ -33,10 +33,8 @@ public interface StartHooks {
 
   default void serve(PeerMethods methods) {}
 
-  /// Blocks while the member is pledged to a plan.
-  ///
   /// @param boot null if the member has no usable data
-  /// @throws StartAgainException after a pledge. `boot` is closed then
+  /// @throws StartAgainException if the member is pledged to a plan
   default void opened(@Nullable Bootstrap boot) throws IOException {}
 
   /// After each round of questions to the other members.

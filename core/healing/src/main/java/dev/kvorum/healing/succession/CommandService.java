@@ -6,7 +6,6 @@ import dev.kvorum.api.clusterpb.ClusterCommand;
 import dev.kvorum.api.clusterpb.ClusterCommand.Kind;
 import dev.kvorum.api.clusterpb.CommandRequest;
 import dev.kvorum.api.clusterpb.CommandResponse;
-import dev.kvorum.api.clusterpb.PlanSummary;
 import dev.kvorum.api.healingpb.Lineage;
 import dev.kvorum.api.healingpb.Plan;
 import dev.kvorum.env.Cancellable;
@@ -19,15 +18,13 @@ import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.state.auth.AuthView;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +37,8 @@ public final class CommandService {
   private static final int STORE_WAIT = 5;
   /// In election timeouts: a plan is overdue when it has not left a [Stage] for so long.
   private static final int JOIN_WAIT = 30;
+  /// A command that is repeated later than this is a new one, unless its work is not complete.
+  private static final long REPEAT_MILLIS = TimeUnit.HOURS.toMillis(1);
   private static final long UPLOAD_IDLE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private final World world;
@@ -103,7 +102,7 @@ public final class CommandService {
       if (caller.hasEnded()) {
         throw PlanRules.notNow("the caller has gone");
       }
-      reply.complete((request.getPlan().isEmpty() ? plan(request.getCommand()) : proceed(request)).build());
+      reply.complete((request.getPlan().isEmpty() ? plan(request.getCommand(), caller) : proceed(request)).build());
     } catch (EtcdException refusal) {
       reply.refuse(refusal);
     } catch (IOException e) {
@@ -130,29 +129,37 @@ public final class CommandService {
     }
   }
 
-  private CommandResponse.Builder plan(ClusterCommand command) throws IOException {
+  private CommandResponse.Builder plan(ClusterCommand command, Caller caller) throws IOException {
     requireValid(command);
     PlanRules rules = new PlanRules(command, machines.survey());
     rules.requireCurrentRights();
     Plan unfinished = rules.unfinished();
-    if (unfinished != null) {
+    if (unfinished != null && !isLongComplete(unfinished, rules.survey())) {
       return withPlan(ProgressRules.running("this " + Lineages.nameOf(command) + " has begun earlier"), unfinished);
     }
     rules.requireFitCluster();
-    List<String> warnings = new ArrayList<>();
     List<Long> clusterIds = Lineages.clusterIds(rules.survey().lineage());
     BackupAccess.Point point = null;
     if (backup != null && rules.readsBackup()) {
-      point = command.getKind() == Kind.RESTORE ? backup.find(command, clusterIds) : end(backup, clusterIds, warnings);
+      point = command.getKind() == Kind.RESTORE ? find(backup, command, clusterIds, caller) : end(backup, clusterIds);
     }
     Plan steps = rules.plan(point, drawId(), drawId());
-    PlanSummary.Builder summary = new PlanText(steps, rules.survey(), point).summary().addAllWarnings(warnings);
-    Plan plan = steps.toBuilder().setSummary(summary).build();
+    Plan plan =
+        steps.toBuilder()
+            .setSummary(new PlanText(steps, rules.survey(), point).summary())
+            .setResult(steps.getResult().toBuilder().setPlannedAtMillis(world.clock().wallMillis()))
+            .build();
     plans.add(plan);
     if (plans.size() > PLANS_MAX) {
       plans.removeFirst();
     }
     return withPlan(CommandResponse.newBuilder(), plan);
+  }
+
+  private boolean isLongComplete(Plan plan, ClusterSurvey survey) {
+    Machines.Replies replies = new Machines.Replies(survey.reached(), List.of());
+    return world.clock().wallMillis() - plan.getResult().getPlannedAtMillis() > REPEAT_MILLIS
+        && new ProgressRules(plan, replies, true).decide().getState() == CommandResponse.State.DONE;
   }
 
   private long drawId() {
@@ -163,27 +170,44 @@ public final class CommandService {
     return response.setPlan(plan.toByteString()).setSummary(plan.getSummary());
   }
 
-  private BackupAccess.@Nullable Point end(BackupAccess store, List<Long> clusterIds, List<String> warnings)
-      throws InterruptedIOException {
-    CompletableFuture<Optional<BackupAccess.Point>> end = new CompletableFuture<>();
-    AtomicReference<String> failure = new AtomicReference<>("the store does not answer");
-    Loop reader = newLoop("backup-end");
+  private BackupAccess.@Nullable Point find(
+      BackupAccess store, ClusterCommand command, List<Long> clusterIds, Caller caller) throws IOException {
+    return read(() -> store.find(command, clusterIds), caller::hasEnded);
+  }
+
+  private BackupAccess.@Nullable Point end(BackupAccess store, List<Long> clusterIds) {
+    long deadlineNanos = world.clock().nanos() + STORE_WAIT * config.raft().electionNanos();
+    try {
+      return read(() -> store.end(clusterIds), () -> world.clock().nanos() - deadlineNanos >= 0);
+    } catch (IOException e) {
+      throw PlanRules.notNow(
+          "the backup may hold later writes, but cannot be read: " + FailureReason.sentence(e) + ". Repair that, or add"
+              + " --ignore-backup");
+    }
+  }
+
+  /// Reads on a thread of its own, so that a store which hangs does not keep the next command waiting.
+  private BackupAccess.@Nullable Point read(Callable<BackupAccess.@Nullable Point> query, BooleanSupplier givesUp)
+      throws IOException {
+    CompletableFuture<BackupAccess.@Nullable Point> result = new CompletableFuture<>();
+    Loop reader = newLoop("backup-read");
     reader.execute(
         () -> {
           try {
-            end.complete(Optional.ofNullable(store.end(clusterIds)));
-          } catch (IOException | RuntimeException e) {
-            failure.set(e instanceof IOException io ? FailureReason.sentence(io) : e.toString());
-            end.cancel(false);
+            result.complete(query.call());
+          } catch (Exception e) {
+            result.completeExceptionally(e);
           }
         });
     reader.stop();
-    machines.links().await(end, STORE_WAIT * config.raft().electionNanos());
-    if (end.state() == Future.State.SUCCESS) {
-      return end.resultNow().orElse(null);
+    while (!result.isDone() && !givesUp.getAsBoolean()) {
+      machines.links().await(result, config.raft().electionNanos());
     }
-    warnings.add("The backup may hold later writes, but cannot be read: " + failure.get() + ".");
-    return null;
+    return switch (result.state()) {
+      case SUCCESS -> result.resultNow();
+      case FAILED -> throw result.exceptionNow() instanceof IOException e ? e : new IOException(result.exceptionNow());
+      case RUNNING, CANCELLED -> throw new IOException("the store does not answer");
+    };
   }
 
   private CommandResponse.Builder proceed(CommandRequest request) throws IOException {
@@ -192,7 +216,7 @@ public final class CommandService {
     if (!command.equals(request.getCommand())) {
       throw EtcdException.of(GrpcCode.INVALID_ARGUMENT, "the plan is that of another command");
     } else if (request.getIsReported()) {
-      Lineage result = machines.askParticipants(plan, machines.query()).resultOf(plan);
+      Lineage result = machines.askKnown(plan).resultOf(plan);
       if (result != null) {
         machines.spread(result.toBuilder().setIsReported(true).build());
       }
@@ -235,7 +259,7 @@ public final class CommandService {
   }
 
   private CommandResponse.Builder progress(Plan plan) throws IOException {
-    Machines.Replies replies = machines.askParticipants(plan, machines.query());
+    Machines.Replies replies = machines.askKnown(plan);
     Stage stage = new Stage(Lineages.idOf(plan), replies.resultOf(plan) != null);
     if (!stage.equals(followed)) {
       followed = stage;

@@ -3,17 +3,18 @@ package dev.kvorum.healing.succession;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.healingpb.ListedMember;
 import dev.kvorum.api.healingpb.MemberState;
+import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.healing.join.Statuses;
 import dev.kvorum.healing.log.LogOutlines;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.member.bootstrap.Bootstrap;
+import dev.kvorum.member.peer.PeerState;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.auth.AuthView;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MembershipView;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +27,13 @@ sealed interface Data {
     then.accept(state.build());
   }
 
-  /// Null if the member has no users and roles to check a caller with.
+  /// Null until the member has applied its own addition. Before that, it may not know that authentication is enabled.
   default @Nullable AuthView rights() {
     return null;
+  }
+
+  private static @Nullable AuthView rightsOf(long memberId, MembershipView members, AuthView rights) {
+    return members.member(memberId) == null ? null : rights;
   }
 
   private static long versionOf(AuthView rights) {
@@ -62,7 +67,7 @@ sealed interface Data {
           .addAllMembers(listed(machine.membership().view()))
           .setAuthVersion(versionOf(machine.auth().view()))
           .setDatabaseBytes(machine.backend().size().bytes());
-      return new AtRest(facts.build(), machine.auth().view());
+      return new AtRest(facts.build(), rightsOf(boot.memberId(), machine.membership().view(), machine.auth().view()));
     }
 
     @Override
@@ -81,7 +86,7 @@ sealed interface Data {
             .setClusterId(local.clusterId())
             .setMemberId(local.memberId())
             .addAllMembers(listed(local.state().membership()))
-            .setAuthVersion(versionOf(rights()))
+            .setAuthVersion(versionOf(local.state().rights()))
             .setIsDamaged(local.needsReplacement())
             .setIsReady(local.isReady())
             .setHasLeader(hasLeader());
@@ -94,8 +99,9 @@ sealed interface Data {
     private boolean hasLeader() {
       long leader = local.raft().lead();
       ClusterMember own = local.state().membership().member(local.memberId());
-      return leader != 0 && ((own != null && !own.isLearner()) || local.peers().of(leader).report().getMemberId() != 0
-          && Objects.requireNonNull(local.peers().of(leader).status()).getIsLeader());
+      PeerState peer = local.peers().of(leader);
+      MemberStatus status = peer.link().isUp() ? peer.status() : null;
+      return leader != 0 && ((own != null && !own.isLearner()) || (status != null && status.getIsLeader()));
     }
 
     @Override
@@ -104,8 +110,8 @@ sealed interface Data {
     }
 
     @Override
-    public AuthView rights() {
-      return local.state().rights();
+    public @Nullable AuthView rights() {
+      return rightsOf(local.memberId(), local.state().membership(), local.state().rights());
     }
   }
 }

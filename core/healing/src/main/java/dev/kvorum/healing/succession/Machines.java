@@ -6,6 +6,7 @@ import dev.kvorum.api.healingpb.Lineage;
 import dev.kvorum.api.healingpb.MemberState;
 import dev.kvorum.api.healingpb.Plan;
 import dev.kvorum.api.healingpb.StateQuery;
+import dev.kvorum.healing.join.Roles;
 import dev.kvorum.healing.join.StartupLinks;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.peer.PeerMethod;
@@ -20,6 +21,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Asks other members for their [MemberState], by their addresses. Thread-safe.
@@ -109,6 +111,22 @@ record Machines(StartupLinks links, MemberConfig config, OwnState own, Runnable 
 
   Replies askParticipants(Plan plan, StateQuery query) throws InterruptedIOException {
     return askAll(addressesOf(plan.getResult()), query);
+  }
+
+  /// For a plan from a client: asks only those participants that this member knows of.
+  Replies askKnown(Plan plan) throws InterruptedIOException {
+    MemberState state = own.now().build();
+    Lineage known =
+        Lineage.newBuilder()
+            .addAllMachines(new ClusterSurvey(new Replies(List.of(state), List.of())).machines())
+            .addAllMachines(state.getPlan().getResult().getMachinesList())
+            .build();
+    List<List<String>> addresses =
+        addressesOf(plan.getResult()).stream()
+            .flatMap(urls -> Stream.ofNullable(Roles.machineAt(known, urls)))
+            .map(machine -> List.copyOf(machine.getPeerUrlsList()))
+            .toList();
+    return askAll(addresses, query());
   }
 
   /// Asks all members that this member or another has heard of.

@@ -101,6 +101,10 @@ final class OwnState {
     }
   }
 
+  boolean hasHeardOfSuccessor(long clusterId) {
+    return heard.get().getAncestorIdsList().contains(clusterId);
+  }
+
   /// A member holds one plan at a time. A pledge gives way only to a plan that descends from it.
   void offer(Plan plan) {
     held.updateAndGet(
@@ -115,7 +119,6 @@ final class OwnState {
 
   /// Reads the file, if there is one. The members tell each other their lineage, so a damaged file stops no member.
   void load() throws IOException {
-    data = new Data.Opening();
     try {
       if (world.disk().exists(file.path())) {
         StoredSuccession read = StoredSuccession.parseFrom(file.read());
@@ -148,13 +151,12 @@ final class OwnState {
 
   /// Records the lineage in a new member directory. Drops one that an operator's work by hand has made obsolete.
   void match(Bootstrap boot) throws IOException {
-    if (lineage().getPlanId() == 0) {
-      return;
-    }
-    if (boot.forced() || !Lineages.clusterIds(lineage()).contains(boot.clusterId())) {
-      store(StoredSuccession.getDefaultInstance());
+    boolean hasLineage = lineage().getPlanId() != 0;
+    if (boot.forced() || (hasLineage && !Lineages.clusterIds(lineage()).contains(boot.clusterId()))) {
+      world.disk().delete(file.path());
+      stored = StoredSuccession.getDefaultInstance();
       held.set(NO_PLAN);
-    } else if (!world.disk().exists(file.path())) {
+    } else if (hasLineage && !world.disk().exists(file.path())) {
       store(stored);
     }
   }
@@ -171,7 +173,7 @@ final class OwnState {
     Plan pledge = pledge();
     StoredSuccession.Builder changed = stored.toBuilder().setLineage(next);
     if (!pledge.getResult().getAncestorIdsList().contains(next.getClusterId())) {
-      changed.clearPledge();
+      changed.clearPledge().clearEarlierPledges();
     }
     if (now().getClusterId() != 0 || world.disk().exists(file.path())) {
       store(changed.build());
@@ -191,7 +193,11 @@ final class OwnState {
   }
 
   void pledge(Plan plan) throws IOException {
-    store(stored.toBuilder().setPledge(plan).setPledgedAtMillis(world.clock().wallMillis()).build());
+    StoredSuccession.Builder changed = stored.toBuilder();
+    if (changed.hasPledge()) {
+      changed.addEarlierPledges(changed.getPledge());
+    }
+    store(changed.setPledge(plan).setPledgedAtMillis(world.clock().wallMillis()).build());
     held.set(plan);
   }
 
@@ -200,7 +206,10 @@ final class OwnState {
     failure = new Failure(Lineages.idOf(plan), why);
     activity = "";
     if (Lineages.idOf(plan) == Lineages.idOf(pledge())) {
-      store(stored.toBuilder().clearPledge().build());
+      StoredSuccession.Builder changed = stored.toBuilder().clearPledge();
+      int last = changed.getEarlierPledgesCount() - 1;
+      store(
+          (last < 0 ? changed : changed.setPledge(changed.getEarlierPledges(last)).removeEarlierPledges(last)).build());
     }
     release(plan);
   }

@@ -60,24 +60,36 @@ record PlanRules(ClusterCommand command, ClusterSurvey survey) {
     for (Plan plan : heldPlans()) {
       MemberState founder = survey.at(plan.getFounderUrlsList());
       String what = "a " + Lineages.nameOf(plan.getResult().getCommand()) + " by " + Lineages.founderName(plan);
-      if (founder == null && command.getIsFounderLost()) {
-        continue;
-      } else if (founder != null && Lineages.idOf(founder.getPlan()) != Lineages.idOf(plan)) {
+      boolean isHeld = founder != null && Lineages.idOf(founder.getPlan()) == Lineages.idOf(plan);
+      if (founder != null && !isHeld && (isOpening(founder) || PledgeRules.isWithdrawn(plan, founder))) {
         throw notNow(what + " is ending; try again");
-      } else if (plan.getResult().getCommand().equals(command)) {
+      } else if (!isHeld && command.getIsFounderLost()) {
+        continue;
+      } else if ((isHeld || founder == null) && plan.getResult().getCommand().equals(command)) {
         return plan;
       }
-      throw refusal(what + " has not ended. " + (founder == null ? lostFounderAdvice(plan) : "Wait for it"));
+      String advice = isHeld ? "Wait for it" : lostFounderAdvice(Lineages.founderName(plan));
+      throw refusal(what + " has not ended. " + advice);
     }
     Lineage last = survey.lineage();
-    boolean hasFailedAgain = survey.current().isEmpty() ? command.getIsFounderLost() : !mayElect();
-    return last.getCommand().equals(command) && !last.getIsReported() && !(is(Kind.RECOVER) && hasFailedAgain)
+    boolean goesOn = hasCurrentData() && (!is(Kind.RECOVER) || mayElect());
+    return goesOn && last.getCommand().equals(command) && !last.getIsReported()
         ? Plan.newBuilder().setResult(last).build()
         : null;
   }
 
-  static String lostFounderAdvice(Plan plan) {
-    return "Start " + Lineages.founderName(plan) + ". If it is lost for good, repeat the command with --founder-lost";
+  private static boolean isOpening(MemberState member) {
+    return member.getPhase() == MemberState.Phase.OPENING;
+  }
+
+  /// A member that is joining has the ID of the cluster before it has any of its data.
+  private boolean hasCurrentData() {
+    return survey.current().stream().anyMatch(state -> state.getLog().getLastIndex() > 0);
+  }
+
+  static String lostFounderAdvice(String founder) {
+    return "Start " + founder + " on its data. If that is lost for good, run `etcdctl cluster recover --founder-lost`,"
+        + " or `restore --founder-lost` if the cluster still has a leader";
   }
 
   /// Without those that a member has carried out.
@@ -127,7 +139,7 @@ record PlanRules(ClusterCommand command, ClusterSurvey survey) {
   }
 
   private void requireFit(MemberState member) {
-    if (member.getPhase() == MemberState.Phase.OPENING) {
+    if (isOpening(member)) {
       throw notNow(member.getName() + " is starting or stopping; try again");
     } else if (member.getHasForceFlag()) {
       throw refusal(member.getName() + " runs with --force-new-cluster; restart it without that flag");
@@ -141,10 +153,10 @@ record PlanRules(ClusterCommand command, ClusterSurvey survey) {
   private void requireLostQuorum() {
     if (mayElect()) {
       throw refusal("a majority of the voters runs, and can elect a leader. `etcdctl doctor` may show why it does not");
-    } else if (survey.current().isEmpty() && !command.getIsFounderLost()) {
+    } else if (!hasCurrentData() && !command.getIsFounderLost()) {
       throw refusal(
-          "an earlier command has founded a successor, and no member with its data answers. Start its founder. If that"
-              + " is lost for good, repeat the command with --founder-lost");
+          "an earlier command has founded a successor, and no member with its data answers. "
+              + lostFounderAdvice("its founder"));
     }
   }
 
@@ -214,11 +226,11 @@ record PlanRules(ClusterCommand command, ClusterSurvey survey) {
     return best;
   }
 
-  /// A backup holds only committed entries.
+  /// A backup holds only committed entries. If their last term is unknown, no log can show that it has them.
   private static MemberState endOf(BackupAccess.Point backup) {
     MemberState.Builder end = MemberState.newBuilder().setClusterId(backup.clusterId());
     end.getLogBuilder().setLastIndex(backup.index()).setCommitIndex(backup.index())
-        .addRunsBuilder().setTerm(backup.term()).setFirstIndex(backup.index());
+        .addRunsBuilder().setTerm(backup.term() == 0 ? -1 : backup.term()).setFirstIndex(backup.index());
     return end.build();
   }
 

@@ -29,9 +29,16 @@ final class PledgeRules {
     return isNeedless ? member.getName() + " has a leader again, so the cluster needs no recovery" : null;
   }
 
-  /// Why the founder must not go on although all have pledged, or null. The logs can have grown since the plan.
+  /// Why the founder must not go on although all have pledged, or null. The logs can have grown since the plan,
+  /// and a member that the plan does not list could not be fenced.
   static @Nullable String objection(Plan plan, Machines.Replies pledged) {
-    if (plan.getResult().getCommand().getKind() != Kind.RECOVER) {
+    boolean hasNewMember =
+        pledged.states().stream()
+            .flatMap(state -> state.getMembersList().stream())
+            .anyMatch(m -> m.getPeerUrlsCount() > 0 && Roles.machineAt(plan.getResult(), m.getPeerUrlsList()) == null);
+    if (hasNewMember) {
+      return "the members have changed since the plan; repeat the command";
+    } else if (plan.getResult().getCommand().getKind() != Kind.RECOVER) {
       return null;
     }
     MemberState source = plan.hasBackupEnd() ? plan.getBackupEnd() : pledged.at(plan.getFounderUrlsList());
@@ -42,7 +49,7 @@ final class PledgeRules {
 
   /// Whether the answer of the founder shows that it has not founded the successor, and never will.
   static boolean isWithdrawn(Plan plan, MemberState founder) {
-    return founder.getClusterId() == plan.getFounderClusterId()
+    return (founder.getClusterId() == plan.getFounderClusterId() || founder.getFailedPlanId() == Lineages.idOf(plan))
         && Lineages.idOf(founder.getPlan()) != Lineages.idOf(plan)
         && !Lineages.clusterIds(founder.getLineage()).contains(plan.getResult().getClusterId());
   }

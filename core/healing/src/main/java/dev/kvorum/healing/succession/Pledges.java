@@ -33,12 +33,13 @@ final class Pledges {
   private boolean hasStopped;
   private Draft.@Nullable Tail tail;
 
-  Pledges(Founder founder, HealingLog log) {
+  Pledges(Founder founder, HealingLog log) throws IOException {
     this.config = founder.config();
     this.own = founder.own();
     this.machines = founder.machines();
     this.founder = founder;
     this.log = log;
+    own.load();
   }
 
   /// At the beginning of a start. After [#stop], it first waits until the pledge has ended or changed.
@@ -51,7 +52,7 @@ final class Pledges {
       hold(own.pledge(), eachRound);
     }
     Plan founded = founder.install();
-    own.load();
+    own.set(new Data.Opening());
     Plan pledge = own.pledge();
     if (founded != null) {
       log.report(
@@ -136,27 +137,21 @@ final class Pledges {
     log.report(HealingStep.PLAN_ENDED, why, "the member goes on with its data");
   }
 
-  /// Reads what a pledged member needs of its data, and closes `boot`. The start must begin again, so that the memory
-  /// of that state is free for the draft.
+  /// Reads what a pledged member needs of its data. The start must then begin again, so that the memory of that state
+  /// is free for the draft.
   ///
   /// @param boot null if the member has no usable data
   void stop(@Nullable Bootstrap boot) throws IOException {
     Plan plan = own.pledge();
-    try {
-      own.measure();
-      own.set(Data.AtRest.of(boot, MemberState.Phase.PLEDGED));
-      if (own.isFounderOf(plan) && boot == null) {
-        giveUp(plan, config.name() + " has lost its data; repeat the command");
-      } else if (own.isFounderOf(plan) && boot != null && Founder.needsOwnData(plan)) {
-        own.report("copying its data");
-        tail = attempt(plan, () -> founder.draft().copyOwnData(plan, boot));
-      }
-      hasStopped = own.pledge().equals(plan);
-    } finally {
-      if (boot != null) {
-        boot.close();
-      }
+    own.measure();
+    own.set(Data.AtRest.of(boot, MemberState.Phase.PLEDGED));
+    if (own.isFounderOf(plan) && boot == null) {
+      giveUp(plan, config.name() + " has lost its data; repeat the command");
+    } else if (own.isFounderOf(plan) && boot != null && Founder.needsOwnData(plan)) {
+      own.report("copying its data");
+      tail = attempt(plan, () -> founder.draft().copyOwnData(plan, boot));
     }
+    hasStopped = own.pledge().equals(plan);
   }
 
   private void hold(Plan plan, Runnable eachRound) throws IOException {
@@ -188,15 +183,17 @@ final class Pledges {
     long reportAtNanos = founder.world().clock().nanos() + QUIET_WAIT * config.raft().electionNanos();
     while (true) {
       MemberState state = machines.askParticipants(plan, machines.query()).at(plan.getFounderUrlsList());
+      boolean isHeld = state != null && Lineages.idOf(state.getPlan()) == Lineages.idOf(plan);
       adopt();
       if (considerOffer(false) || !own.pledge().equals(plan)) {
         return;
       } else if (state != null && PledgeRules.isWithdrawn(plan, state)) {
         giveUp(plan, Lineages.founderName(plan) + " has withdrawn its plan");
         return;
-      } else if (state == null && founder.world().clock().nanos() - reportAtNanos >= 0) {
+      } else if (!isHeld && founder.world().clock().nanos() - reportAtNanos >= 0) {
         log.reportState(
-            HealingStep.WAITING, cause(plan) + ", and its founder does not answer", PlanRules.lostFounderAdvice(plan));
+            HealingStep.WAITING, cause(plan) + ", and its founder is missing",
+            PlanRules.lostFounderAdvice(Lineages.founderName(plan)));
       }
       eachRound.run();
       machines.links().pause(2 * config.raft().tickNanos());

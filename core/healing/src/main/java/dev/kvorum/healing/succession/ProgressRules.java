@@ -38,7 +38,8 @@ record ProgressRules(Plan plan, Machines.Replies replies, boolean isOverdue) {
     if (founder == null && plan.getFounderUrlsCount() == 0) {
       return running("waiting for the members");
     } else if (founder == null) {
-      return running(isOverdue ? "the founder does not answer. " + PlanRules.lostFounderAdvice(plan) : "");
+      String advice = PlanRules.lostFounderAdvice(Lineages.founderName(plan));
+      return running(isOverdue ? "the founder does not answer. " + advice : "");
     } else if (Lineages.idOf(founder.getPlan()) == result.getPlanId()) {
       return running(founder.getActivity().isEmpty() ? "" : founder.getName() + " is " + founder.getActivity());
     }
@@ -61,7 +62,8 @@ record ProgressRules(Plan plan, Machines.Replies replies, boolean isOverdue) {
         replies.states().stream()
             .anyMatch(s -> s.getClusterId() == plan.getResult().getClusterId() && s.getIsReady() && s.getHasLeader());
     if (!serves || !awaited.isEmpty()) {
-      return running(serves ? "the cluster serves; waiting for " + String.join(", ", awaited) : "waiting for a leader");
+      String leaderless = "waiting for a leader" + (isOverdue ? ". If members are lost, repeat the command" : "");
+      return running(serves ? "the cluster serves; waiting for " + String.join(", ", awaited) : leaderless);
     }
     String rest = silent.isEmpty() ? "" : ". These members follow when they return: " + String.join(", ", silent);
     return CommandResponse.newBuilder()

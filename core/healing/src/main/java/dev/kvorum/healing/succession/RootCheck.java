@@ -15,12 +15,17 @@ import dev.kvorum.state.auth.Identity;
 import dev.kvorum.state.auth.PermissionCheck;
 import dev.kvorum.state.auth.User;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that a caller has the root role. It uses only the member's own users and roles, so it needs no quorum.
 /// Thread-safe, and never blocks.
 final class RootCheck {
+  /// These checks bypass the fair queue of logins, so they must not fill the threads that both use.
+  private static final int CHECKS_MAX = 4;
+
+  private final AtomicInteger checks = new AtomicInteger();
   private final Credentials credentials;
   /// A command makes many calls, and bcrypt is slow by design.
   private volatile @Nullable Accepted last;
@@ -70,8 +75,12 @@ final class RootCheck {
         };
     if (shown.equals(last)) {
       checked.accept(true);
+    } else if (checks.incrementAndGet() > CHECKS_MAX) {
+      checks.decrementAndGet();
+      reply.refuse(EtcdException.of(EtcdError.TOO_MANY_REQUESTS));
     } else {
-      credentials.passwords().check(request.getPassword(), user.passwordHash(), Reply.of(checked, reply::refuse));
+      Reply<Boolean> result = Reply.after(checks::decrementAndGet, Reply.of(checked, reply::refuse));
+      credentials.passwords().check(request.getPassword(), user.passwordHash(), result);
     }
   }
 

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /// A member's part in `etcdctl cluster`, from the beginning of its start to its stop.
 ///
 /// A member stops serving by a restart, so a pledge is always held during a start, with the files at rest. A member
-/// without `--cluster-commands` only keeps to the lineage that it has stored.
+/// without `--cluster-commands` takes part in no command. Once it has a lineage, it still follows that and later ones.
 public final class Succession implements StartHooks {
   /// The directory of a founder's draft, in the data directory.
   public static final String DRAFT = "successor";
@@ -214,18 +214,23 @@ public final class Succession implements StartHooks {
   }
 
   private void step(MemberView local, MemberActions actions) {
+    if (isClosed || !(own.data() instanceof Data.Running)) {
+      return;
+    }
+    boolean mustStop = false;
     try {
-      if (isClosed || !(own.data() instanceof Data.Running)) {
-        return;
-      }
+      mustStop = own.hasHeardOfSuccessor(local.clusterId()); // also if the disk is too full to record that
       pledges().adopt();
-      if (own.lineage().getAncestorIdsList().contains(local.clusterId())
-          || pledges().considerOffer(local.storage().hasMemoryForCopy())) {
-        own.set(new Data.Opening());
-        actions.abandon();
-      }
-    } catch (IOException e) {
+      mustStop =
+          mustStop
+              || own.lineage().getAncestorIdsList().contains(local.clusterId())
+              || pledges().considerOffer(local.storage().hasMemoryForCopy());
+    } catch (IOException | RuntimeException e) {
       failed(e);
+    }
+    if (mustStop) {
+      own.set(new Data.Opening());
+      actions.abandon();
     }
   }
 

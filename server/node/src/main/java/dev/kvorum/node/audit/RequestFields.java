@@ -131,13 +131,13 @@ final class RequestFields {
     }
   }
 
-  private static void describe(Map<String, Object> to, ClusterCommand command) {
+  private void describe(Map<String, Object> to, ClusterCommand command) {
     to.put("action", lower(command.getKind()));
-    to.put("voters", String.join(",", command.getVotersList()));
-    to.put("history", command.getHistory());
+    key(to, "voters", Bytes.utf8(String.join(",", command.getVotersList())));
+    key(to, "history", Bytes.utf8(command.getHistory()));
     to.put("revision", command.getRevision() == 0 ? "" : command.getRevision());
     to.put("time", command.getTimeMillis() == 0 ? "" : Instant.ofEpochMilli(command.getTimeMillis()).toString());
-    to.put("snapshot_sha256", HexFormat.of().formatHex(command.getSnapshotSha256().toByteArray()));
+    key(to, "snapshot_sha256", Bytes.utf8(HexFormat.of().formatHex(command.getSnapshotSha256().toByteArray())));
   }
 
   private static String lower(Enum<?> word) {

@@ -105,7 +105,7 @@ record CommandClient(Cluster cluster, SplittableRandom random, List<Node> endpoi
       cluster.found("nothing throws", node.name() + " answers the operator with " + outcome.refusal().text());
     }
     String told = outcome.response() == null ? outcome.refusal().text() : outcome.response().getState() + "";
-    scheduler.trace().event(scheduler.now(), "operator", request.getCommand().getKind() + " " + node.name() + ": " + told);
+    scheduler.trace().event(scheduler.now(), "operator", node.name() + " answers: " + told);
     return random.nextInt(100) == 0 ? silence : outcome;
   }
 }

@@ -346,7 +346,8 @@ public final class Node {
   }
 
   private Succession newSuccession(MemberContext context, SimLinks net, @Nullable BackupTarget target) {
-    BackupAccess backup = target == null ? null : new StoreReader(context.world().disk(), config, target, Runnable::run);
+    BackupAccess backup =
+        target == null ? null : new StoreReader(context.world().disk(), config, target, Runnable::run);
     return new Succession(
         context.world(), config, net.startup(), backup, context.credentials(), open -> acceptsOperator = open != null);
   }

@@ -50,7 +50,8 @@ public final class OperatorRun {
   private static final long SECOND = 1_000_000_000L;
   private static final long CALM_NANOS = 300 * SECOND;
   /// A switchover removes members that have sound data, and promotes replicas.
-  private static final Set<String> NOT_IN_A_SWITCHOVER = Set.of("no false alarm", "one at a time", "a replica never votes");
+  private static final Set<String> NOT_IN_A_SWITCHOVER =
+      Set.of("no false alarm", "one at a time", "a replica never votes");
   private static final Set<String> OF_SEVERAL_HISTORIES =
       Set.of(
           PROGRESS, SuccessorJudge.ONE_SUCCESSOR, SuccessorJudge.DATA, "starts", "stops", "runs", "nothing throws");
@@ -118,7 +119,8 @@ public final class OperatorRun {
     cluster.onStarting(node -> strikeSometimes(node, 3));
     if (hasBackup) {
       MemoryStore store = new MemoryStore();
-      BackupOptions options = new BackupOptions(SECOND / 4 << random.nextInt(3), 60 * SECOND, 900 * SECOND, 0, 9, 1 << 20);
+      BackupOptions options =
+          new BackupOptions(SECOND / 4 << random.nextInt(3), 60 * SECOND, 900 * SECOND, 0, 9, 1 << 20);
       cluster.backUpTo(node -> new BackupTarget("simulated", store, BackupKeys.NONE, options, random.split()));
     }
     int limit = cluster.nodes().size() + 4;
@@ -144,7 +146,8 @@ public final class OperatorRun {
     for (int i = random.nextInt(3); i > 0 && cluster.finding() == null; i--) {
       List<Node> voters = voters();
       ClusterCommand command = ClusterCommand.newBuilder().setKind(Kind.SWITCHOVER).build();
-      boolean isNew = cluster.nodes().stream().allMatch(n -> n.lineage().getIsReported() || n.lineage().getPlanId() == 0);
+      boolean isNew =
+          cluster.nodes().stream().map(Node::lineage).allMatch(last -> last.getIsReported() || last.getPlanId() == 0);
       boolean isAlone = operate(() -> command, new byte[0]);
       calm("a switchover does not end", isAlone ? command : null);
       if (isNew && isAlone && !Collections.disjoint(voters, voters()) && cluster.finding() == null) {
@@ -153,6 +156,8 @@ public final class OperatorRun {
     }
     await("the clients do not end", () -> clients.stream().allMatch(KvClient::isDone));
     watcher.end();
+    spawnOperator(() -> clients.getFirst().insist(KvClient.everything(), any(cluster.nodes()), CALM_NANOS));
+    await("the last read does not end", () -> operators == 0);
     return memory;
   }
 
@@ -163,7 +168,8 @@ public final class OperatorRun {
     if (hasBackup && !moments.isEmpty() && random.nextInt(3) > 0) {
       command.setRevision(any(moments).revision());
     } else if (snapshot != null) {
-      command.setSnapshotBytes(snapshot.length).setSnapshotSha256(ByteString.copyFrom(Digests.sha256().digest(snapshot)));
+      command.setSnapshotBytes(snapshot.length)
+          .setSnapshotSha256(ByteString.copyFrom(Digests.sha256().digest(snapshot)));
     } else {
       return;
     }
@@ -213,7 +219,9 @@ public final class OperatorRun {
       if (hasFaults) {
         injectFault();
       }
-      cluster.nodes().stream().filter(node -> !lost.contains(node)).forEach(node -> node.startAfter(random.nextLong(SECOND)));
+      cluster.nodes().stream()
+          .filter(node -> !lost.contains(node))
+          .forEach(node -> node.startAfter(random.nextLong(SECOND)));
       pass(random.nextLong(SECOND << random.nextInt(3)));
     }
     return results.equals(List.of(false));

@@ -122,7 +122,8 @@ final class SuccessorJudge {
       }
       hasUnrelatedClusters = true;
       if (!Collections.disjoint(participants(plan), participants(other))) {
-        cluster.found(ONE_SUCCESSOR, "%x and %x have a common member".formatted(plan.getResult().getClusterId(), otherId));
+        cluster.found(
+            ONE_SUCCESSOR, "%x and %x have a common member".formatted(plan.getResult().getClusterId(), otherId));
       }
     }
   }
@@ -147,10 +148,11 @@ final class SuccessorJudge {
     acknowledged.forEach(
         (key, write) -> {
           boolean isOfHistory = plan.getHistory().startsWith(HexFormat.of().toHexDigits(write.clusterId()));
+          boolean isEarlier = write.revision() <= command.getRevision();
           boolean isThere = successor.keys().contains(key);
           if (held.contains(key) && !isThere) {
             cluster.found(DATA, "the recovery has lost " + key.toUtf8() + ", which a survivor holds");
-          } else if (command.getRevision() != 0 && isOfHistory && isThere != write.revision() <= command.getRevision()) {
+          } else if (command.getRevision() != 0 && isOfHistory && isThere != isEarlier) {
             cluster.found(DATA, key.toUtf8() + " of " + write + " is wrong at revision " + command.getRevision());
           } else if (plan.getResult().getAncestorIdsList().contains(write.clusterId())
               && write.revision() >= successor.revision()) {

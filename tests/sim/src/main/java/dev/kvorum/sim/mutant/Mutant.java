@@ -18,6 +18,8 @@ public record Mutant(String name, String about, Rarity rarity, List<Edit> edits)
   enum Rarity {
     /// Within some two dozen seeds: fit for every build.
     QUICK,
+    /// Only by the runs with an operator, so no other run is played.
+    OPERATOR,
     USUAL
   }
 
@@ -40,10 +42,13 @@ public record Mutant(String name, String about, Rarity rarity, List<Edit> edits)
       String rest = line.length() > 2 ? line.substring(2).strip() : "";
       if (line.startsWith("mutant ")) {
         String[] words = line.substring(7).strip().split(" ");
-        Rarity rarity = words.length == 1 ? Rarity.USUAL : Rarity.QUICK;
-        if (words.length > 1 && !words[1].equals("(quick)")) {
-          throw new IllegalArgumentException(file + ":" + number + ": " + words[1] + " is no mark");
-        }
+        Rarity rarity =
+            switch (words.length == 1 ? "" : words[1]) {
+              case "" -> Rarity.USUAL;
+              case "(quick)" -> Rarity.QUICK;
+              case "(operator)" -> Rarity.OPERATOR;
+              default -> throw new IllegalArgumentException(file + ":" + number + ": " + words[1] + " is no mark");
+            };
         mutants.add(new Mutant(words[0], "", rarity, new ArrayList<>()));
       } else if (line.isBlank() || line.startsWith("#")) {
         continue;

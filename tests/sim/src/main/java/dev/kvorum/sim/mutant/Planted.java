@@ -34,8 +34,10 @@ public final class Planted implements AutoCloseable {
 
   private final Path root;
   private final Path directory;
+  private final boolean isOperatorOnly;
 
-  private Planted(Path root) throws IOException {
+  private Planted(Path root, boolean isOperatorOnly) throws IOException {
+    this.isOperatorOnly = isOperatorOnly;
     this.root = root;
     this.directory = Files.createTempDirectory(Files.createDirectories(root.resolve("tests/sim/target")), "mutant-");
   }
@@ -54,7 +56,7 @@ public final class Planted implements AutoCloseable {
   /// @throws IllegalArgumentException when it cannot be planted, or does not compile
   public static Planted plant(Mutant mutant, Path root) throws IOException {
     Map<String, String> changed = mutant.plant(root);
-    Planted planted = new Planted(root);
+    Planted planted = new Planted(root, mutant.rarity() == Mutant.Rarity.OPERATOR);
     List<String> command = new ArrayList<>(List.of("-nowarn", "-proc:none", "-implicit:none", "-cp", CLASS_PATH));
     command.addAll(List.of("-d", planted.directory.toString()));
     for (Map.Entry<String, String> file : changed.entrySet()) {
@@ -99,14 +101,19 @@ public final class Planted implements AutoCloseable {
   }
 
   /// The sources as they are find nothing in `seed`.
-  private static boolean isClean(long seed) {
-    return Simulation.play(seed, Simulator.MEMBERS_MAX, null).finding() == null;
+  private boolean isClean(long seed) {
+    Simulation.Outcome outcome =
+        isOperatorOnly
+            ? Simulation.playOperator(seed, Simulator.MEMBERS_MAX, null)
+            : Simulation.play(seed, Simulator.MEMBERS_MAX, null);
+    return outcome.finding() == null;
   }
 
   private Verdict playOn(long start, long seedsMax, double minutes) throws IOException, InterruptedException {
     Path output = directory.resolve("output");
-    Process process =
-        new ProcessBuilder(
+    List<String> command =
+        new ArrayList<>(
+            List.of(
                 ProcessHandle.current().info().command().orElse("java"),
                 "@" + root.resolve("tests/sim/jvm.options"),
                 "-XX:+UseSerialGC",
@@ -122,10 +129,11 @@ public final class Planted implements AutoCloseable {
                 "--minutes",
                 Double.toString(minutes),
                 "--jobs",
-                "1")
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
+                "1"));
+    if (isOperatorOnly) {
+      command.add("--operator");
+    }
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
     try {
       if (!process.waitFor((long) (minutes * 60) + GRACE_SECONDS, TimeUnit.SECONDS)) {
         return new Verdict(null, 0);
