@@ -83,6 +83,10 @@ backup:
   # A ConfigMap whose entry `ca.crt` has the CAs of the S3 endpoint.
   caConfigMapName: ""
 
+# Whether all members allow `etcdctl cluster restore`, `recover` and `switchover`. Without authentication, every client
+# can then run them. A change restarts the pods.
+clusterCommands: false
+
 # Whether the client port serves the web console under /ui/.
 enableUi: false
 

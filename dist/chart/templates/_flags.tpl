@@ -5,6 +5,9 @@
 {{- $domain := include "kvorum.domain" . -}}
 {{- $retention := .Values.autoCompaction.retention -}}
 - {{ if .IsReadReplica }}--read-replica{{ else }}--self-heal{{ end }}
+{{- if .Values.clusterCommands }}
+- --cluster-commands
+{{- end }}
 {{- if include "kvorum.hasReadReplicas" . }}
 {{- /* The highest count and one voter that is being replaced, so that scaling restarts no member. */}}
 - --max-learners=16

@@ -8,6 +8,8 @@
 {{- $name := include "kvorum.name" . -}}
 {{- $selector := include "kvorum.selector" . | fromYaml -}}
 {{- $backup := default dict .Values.backup -}}
+{{- /* `etcdctl cluster` can make the read replicas voters. */ -}}
+{{- $mayVote := or (not .IsReadReplica) .Values.clusterCommands -}}
 {{- $secrets := dict -}}
 {{- range $port, $tls := .Values.tls -}}
   {{- if eq (include "kvorum.scheme" $tls) "https" -}}
@@ -35,7 +37,7 @@ spec:
   serviceName: {{ include "kvorum.setName" . }}-members
   # No member becomes ready without the others.
   podManagementPolicy: Parallel
-  {{- if .IsReadReplica }}
+  {{- if not $mayVote }}
   minReadySeconds: {{ int .Values.minReadySeconds }}
   {{- else if (default dict .Values.admissionPolicy).enabled }}
   # The controller then repeats a refused deletion soon after a pod has become ready, and not only after its backoff.
@@ -155,7 +157,7 @@ spec:
           # /readyz fails on a learner, unless it is a read replica.
           readinessProbe:
             httpGet: {path: /readyz, port: metrics}
-            {{- if not .IsReadReplica }}
+            {{- if $mayVote }}
             # The next voter may stop only when all members can resolve this pod's new address. A disruption budget
             # ignores the StatefulSet's minReadySeconds, and so does an update of parallel pods before Kubernetes 1.34.
             initialDelaySeconds: {{ int .Values.minReadySeconds }}

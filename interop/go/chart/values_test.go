@@ -61,6 +61,20 @@ func TestAVotersReadinessIsDelayedOnEveryKubernetes(t *testing.T) {
 	}
 }
 
+// A switchover or a recovery can make the read replicas voters, and a recovery may need the backup.
+func TestClusterCommandsPrepareTheReadReplicasToVote(t *testing.T) {
+	if text := harness.Succeeded(t, template(t, "--set=readReplicas=3")); strings.Contains(text, "--cluster-commands") {
+		t.Error("the commands are allowed by default")
+	}
+	values := "--set=clusterCommands=true,readReplicas=3,minReadySeconds=45,backup.url=s3://bucket"
+	text := harness.Succeeded(t, template(t, values))
+	for _, line := range []string{"- --cluster-commands\n", "--backup-url=s3://bucket", "initialDelaySeconds: 45\n"} {
+		if count := strings.Count(text, line); count != 2 {
+			t.Errorf("%d of the 2 StatefulSets have %q", count, line)
+		}
+	}
+}
+
 func TestRequiredZonesAreAtLeastThree(t *testing.T) {
 	// Kubernetes refuses minDomains in a constraint that is only preferred.
 	for zones, want := range map[string]float64{"required": 3, "preferred": 0} {
@@ -121,6 +135,7 @@ func TestBadValuesAreRefusedByName(t *testing.T) {
 		{"readReplicas=-1", "readReplicas"},
 		{"readReplicas=0,extraArgs={--max-learners=3}", "the chart controls --max-learners"},
 		{"extraArgs={--read-replica}", "the chart controls --read-replica"},
+		{"clusterCommands=on", "clusterCommands"},
 		{"spread=null", "schema"},
 		{"replicaCount=3", "replicaCount"},
 		{"fullnameOverride=a.b", "fullnameOverride"},
