@@ -15,7 +15,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "No member of {{ $labels.job }} has a leader: nothing is written until most of them are back."
+          summary: "No member of {{ $labels.job }} has a leader: nothing is written. Run `etcdctl doctor`."
       - alert: EtcdMemberCutOff
         expr: etcd_server_has_leader{job=~".*etcd.*"} == 0 and on (job) etcd_server_has_leader == 1
         for: 1m
@@ -167,6 +167,20 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} restored the backup, because all members were empty. Find the cause."
+      - alert: KvorumClusterCommand
+        expr: >-
+          time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",
+            step=~"pledged|successor_founded|command_followed"}[60m]) < 60 * 60
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} took part in `etcdctl cluster` ({{ $labels.step }}). Check who has run it."
+      - alert: KvorumClusterCommandFailed
+        expr: >-
+          time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",
+            step="plan_ended"}[60m]) < 60 * 60
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} gave up a restore or a recovery. Its log says why."
       - alert: KvorumSpaceBlocked
         expr: >-
           time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",

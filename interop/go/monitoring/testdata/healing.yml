@@ -20,6 +20,14 @@ tests:
         values: 0x118 7140x80
       - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="restored"}'
         values: 0x118 7140x80
+      - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="pledged"}'
+        values: 0x118 7140x80
+      - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="successor_founded"}'
+        values: 0x118 7140x80
+      - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="command_followed"}'
+        values: 0x118 7140x80
+      - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="plan_ended"}'
+        values: 0x118 7140x80
       - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="space_blocked"}'
         values: 0x118 7140x80
       - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="alarm_cleared"}'
@@ -53,6 +61,10 @@ tests:
           - {labels: '{alertname="KvorumMemberReplaced", step="set_aside"}', value: 1}
           - {labels: '{alertname="KvorumClusterFounded", step="founded"}', value: 1}
           - {labels: '{alertname="KvorumClusterRestored", step="restored"}', value: 1}
+          - {labels: '{alertname="KvorumClusterCommand", step="pledged"}', value: 1}
+          - {labels: '{alertname="KvorumClusterCommand", step="successor_founded"}', value: 1}
+          - {labels: '{alertname="KvorumClusterCommand", step="command_followed"}', value: 1}
+          - {labels: '{alertname="KvorumClusterCommandFailed", step="plan_ended"}', value: 1}
           - {labels: '{alertname="KvorumSpaceBlocked", step="space_blocked"}', value: 1}
           - {labels: '{alertname="KvorumAlarmCleared", step="alarm_cleared"}', value: 1}
           - {labels: '{alertname="KvorumLeaderDiskSlow", step="slow_leader"}', value: 1}
