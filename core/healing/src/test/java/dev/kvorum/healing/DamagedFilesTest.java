@@ -189,7 +189,9 @@ class DamagedFilesTest {
     assertThat(DamageRemedy.read(disk, config).isAlone()).isTrue();
 
     disk.deleteTree(config.walDir());
-    assertThat(DamageRemedy.read(disk, config).advice("")).startsWith("if the other members have a quorum");
+    assertThat(DamageRemedy.read(disk, config).advice(""))
+        .startsWith("if the other members have a quorum")
+        .contains("keep its data directory", "`etcdctl cluster recover`", "`etcdutl recover`");
 
     Files.move(away, config.dbFile());
     assertThat(DamageRemedy.read(disk, config).isAlone()).isTrue();

@@ -54,7 +54,9 @@ final class MemberObserver implements Lifecycle, Meters, WatchMetrics {
     LOG.atWarn()
         .addKeyValue("error", "the member has been permanently removed from the cluster")
         .log("server error");
-    LOG.warn("data-dir used by this member must be removed");
+    LOG.atWarn()
+        .addKeyValue("next", "keep the directory unless the remaining members have a quorum")
+        .log("data-dir used by this member must be removed");
     removed.complete(null);
   }
 

@@ -55,7 +55,10 @@ public final class BackupStatus {
     if (!now.getUnrestoredHistory().isEmpty() && isWarningDue(now.getUnrestoredHistory())) {
       LOG.atError()
           .addKeyValue("history", now.getUnrestoredHistory())
-          .addKeyValue("next", "restore that history with `etcdutl backup restore --history`, or else delete it")
+          .addKeyValue(
+              "next",
+              "restore that history with `etcdctl cluster restore --history` if all members have --cluster-commands,"
+                  + " or with `etcdutl backup restore --history`. If it is not wanted, delete it")
           .log("this cluster began empty, but the backup holds the data of an earlier cluster");
     }
   }

@@ -36,7 +36,8 @@ record Mismatch(Verdict verdict, String why) {
     NO_MAJORITY(
         "no majority of the voters is known to agree independently, so this member keeps its data; start any member"
             + " that is down, or else read the keys from each member (etcdctl get --consistency=s --rev), decide which"
-            + " data is right, and replace the other members or restore a backup");
+            + " data is right, and replace the other members or restore a backup (with --cluster-commands on all"
+            + " members: `etcdctl cluster restore`)");
 
     final String next;
 

@@ -137,8 +137,8 @@ public final class AutoStart {
     } else if (config.cluster().isReadReplica() && own.isVoter()) {
       throw new StartupException(
           "--read-replica contradicts the data directory " + config.dataDir() + ", which belongs to a voter. Start"
-              + " without the flag. If other voters hold the data, you can instead remove this member with `etcdctl"
-              + " member remove` and empty the directory");
+              + " without the flag. If the other voters have a quorum, you can instead remove this member with"
+              + " `etcdctl member remove` and empty the directory");
     }
     own.members().forEach(member -> peers.learn(member.peerUrlsOrNone()));
     boolean isRolledBack = false;

@@ -2,6 +2,7 @@ package dev.kvorum.healing.join;
 
 import dev.kvorum.api.healingpb.Obstacle;
 import dev.kvorum.env.GoDuration;
+import dev.kvorum.member.bootstrap.DamageRemedy;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.state.membership.ClusterMember;
 import java.io.IOException;
@@ -12,13 +13,13 @@ import java.util.List;
 final class Obstacles {
   private static final String RETRY = "the member tries again";
   private static final String RECOVER =
-      "the member waits for the others. If a majority has lost its data, stop all members and run `etcdutl recover` on"
-          + " the one with the best data, or restore a backup";
+      "the member waits for the others. If a majority is lost, " + DamageRemedy.RECOVERY;
   private static final String BY_HAND =
-      "replace this member with `etcdctl member remove`, `etcdctl member add` and an empty data directory";
+      "if the other members have a quorum, replace this member with `etcdctl member remove`, `etcdctl member add` and"
+          + " an empty data directory";
   private static final String ADD_REPLICA =
       "add this read replica with `etcdctl member add --learner` and an empty data directory, after you have removed"
-          + " any earlier member with its peer URL";
+          + " any earlier member with its peer URL. Keep its data unless the voters have a quorum";
 
   private Obstacles() {}
 
@@ -41,8 +42,10 @@ final class Obstacles {
   static Obstacle noCluster(Answers answers) {
     return of(
         "no cluster answers, and this member founds none, because there has been one: " + answers.describe(),
-        (answers.others().isEmpty() ? "follow the advice of an earlier finding" : "start the other members")
-            + ", or restore a backup. For a new, empty cluster, empty all data directories and restart all members"
+        (answers.others().isEmpty()
+                ? "follow the advice of an earlier finding, or restore a backup"
+                : "start the other members. If they are lost, " + DamageRemedy.RECOVERY)
+            + ". Only to give up all data for a new, empty cluster, empty all data directories and restart all members"
             + " with --initial-cluster-state=auto");
   }
 
@@ -68,7 +71,8 @@ final class Obstacles {
   static Obstacle otherCluster(String answers) {
     return of(
         "another cluster answers at the addresses of the members: " + answers,
-        "decide which cluster is the right one. Stop the members of the other, or empty their data directories");
+        "decide which cluster is the right one. Stop the members of the other. Empty their data directories only if the"
+            + " right one has a quorum");
   }
 
   static Obstacle removedLeader(String answers) {
@@ -87,14 +91,14 @@ final class Obstacles {
   static Obstacle removedCopy() {
     return of(
         "the data directory is a copy, and its member has been removed from the cluster",
-        "disable this member. To add it again, empty its data directory");
+        "disable this member. If the cluster has a quorum, you can empty the directory to add the member again");
   }
 
   static Obstacle otherOwner(String why) {
     return of(
         why,
-        "stop this member. Give it its own volume, or an empty data directory. If only a minority then has data, run"
-            + " `etcdutl recover` on the one with the best data");
+        "stop this member. Give it its own volume, or another, empty data directory, and keep this one. If only a"
+            + " minority then has data, " + DamageRemedy.RECOVERY);
   }
 
   static Obstacle setAsideLimit(Path root, int count) {
@@ -126,7 +130,7 @@ final class Obstacles {
   static Obstacle noVoters(Answers answers) {
     return of(
         "no cluster answers, and a read replica founds none: " + answers.describe(),
-        "start the voters, or correct --initial-cluster");
+        "start the voters, or correct --initial-cluster. If the voters are lost, " + DamageRemedy.RECOVERY);
   }
 
   static Obstacle voterAtUrl(ClusterMember voter) {
@@ -208,7 +212,10 @@ final class Obstacles {
   }
 
   static Obstacle noHealthyMajority(int healthy, int voters) {
-    return of("only " + healthy + " of " + voters + " members are healthy", RECOVER);
+    return of(
+        "only " + healthy + " of " + voters + " members are healthy",
+        "the member waits for the others. If a majority has lost its data, stop the damaged members, so that no member"
+            + " leads. Then " + DamageRemedy.RECOVERY);
   }
 
   static Obstacle noRoom() {
@@ -220,7 +227,8 @@ final class Obstacles {
   static Obstacle disagreement(String members) {
     return of(
         "the leader holds other keys than " + members,
-        "unless a majority settles this, decide which member has the right data. Stop all members, run"
-            + " `etcdutl recover` on that one, and move the data of the others away");
+        "unless a majority settles this, decide which member has the right data. With --cluster-commands on all"
+            + " members, save its snapshot and run `etcdctl cluster restore --snapshot`. Otherwise stop all members,"
+            + " run `etcdutl recover` on that one, and move the data of the others away");
   }
 }

@@ -55,7 +55,7 @@ public final class Promotion {
     } else if (!roles.isDemoted()) {
       LOG.warn(
           "this read replica has been promoted, and votes. It will not start with --read-replica again: drop the flag,"
-              + " or remove the member and empty its data directory");
+              + " or, if the other voters have a quorum, remove the member and empty its data directory");
     }
   }
 

@@ -20,6 +20,12 @@ import java.util.regex.Pattern;
 ///
 /// @param isAlone whether the member is known to be the only member of its cluster
 public record DamageRemedy(MemberConfig config, boolean isAlone) {
+  /// What to do after the loss of a majority. A member cannot know the flags of the others, so it names both ways.
+  public static final String RECOVERY =
+      "run `etcdctl cluster recover`, which needs --cluster-commands on all running members, and sound data on one of"
+          + " them. Without the flag, stop all members and run `etcdutl recover` on the one with the best data."
+          + " Without sound data, restore a backup";
+
   /// The findings that a start without the saved checksums accepts.
   private static final Pattern CHANGED_PAGE = Pattern.compile("match (its|their) checksum|meta page of the last");
 
@@ -57,8 +63,8 @@ public record DamageRemedy(MemberConfig config, boolean isAlone) {
   /// @param finding names the damaged file, if there is one
   public String advice(String finding) {
     if (!isAlone) {
-      return "if the other members have a quorum, replace this member, which --self-heal does by itself. Otherwise run"
-          + " `etcdutl recover` on a member with sound data, or restore a backup";
+      return "if the other members have a quorum, replace this member, which --self-heal does by itself. Otherwise keep"
+          + " its data directory, and " + RECOVERY;
     }
     String start = "it is the only member, so stop it and copy its data directory. ";
     if (finding.contains(config.walDir().toString()) && !finding.contains(config.dbFile() + " at offset")) {

@@ -38,8 +38,9 @@ record DbBesideLog(Path db, long applied, MembershipView members) {
   /// without those entries could be elected.
   private String remedy() {
     return members.members().size() > 1
-        ? "; the other members have what is missing: remove this one from the cluster, and add it again with an empty"
-            + " directory"
+        ? "; if the other members have a quorum, they have what is missing: remove this one from the cluster, and add"
+            + " it again with an empty directory. Otherwise keep the directory. If it has the last copy of the data,"
+            + " restore its database with `etcdutl snapshot restore --skip-hash-check`"
         : "";
   }
 

@@ -14,8 +14,8 @@ public record MemberDirectory(Disk disk, MemberConfig config) {
   /// What an operator must do when the members of a cluster have not started from the same data.
   public static final String RESTORE_REMEDY =
       "A snapshot must be restored on all members, from the same file and with the same revision flags. If the other"
-          + " members run and hold the right data, replace this member: `etcdctl member remove`, `etcdctl member add`,"
-          + " and a start with an empty data directory and --initial-cluster-state=existing. Otherwise stop all"
+          + " members have a quorum and the right data, replace this member: `etcdctl member remove`, `etcdctl member"
+          + " add`, and a start with an empty data directory and --initial-cluster-state=existing. Otherwise stop all"
           + " members, and restore the snapshot on each";
 
   private static final String DAMAGED = "damaged";
