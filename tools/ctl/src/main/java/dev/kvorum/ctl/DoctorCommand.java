@@ -111,6 +111,9 @@ final class DoctorCommand {
   /// A login with a password needs a leader. Without one, only `/metrics` tells why no call is answered.
   private static DoctorReport withoutReport(Session cluster, EndpointAnswers refusals)
       throws ToolException, IOException, InterruptedException {
+    if (!refusals.waiting().isEmpty() && refusals.up().isEmpty()) {
+      return DoctorReport.ofWaiting(refusals);
+    }
     List<String> leaderless = new ArrayList<>();
     if (refusals.down().equals(refusals.failed())) {
       Iterator<HttpPage> pages = EtcdExamination.metricsPages(cluster, refusals.failed().keySet()).iterator();

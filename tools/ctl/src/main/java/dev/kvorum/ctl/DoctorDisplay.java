@@ -82,6 +82,9 @@ final class DoctorDisplay {
         count + (ignored == 0 ? "" : " (" + ignored + " ignored)") + "."
             + (reachable == 0 ? "" : " Members up: " + reachable + " of " + report.members().size() + ".")
             + (tolerated < 0 ? "" : " Voters that may still fail: " + tolerated + "."));
+    if (report.placement().replicas() != null) {
+      print(report.placement().replicas().line());
+    }
     showPlacement(report.placement());
     showSentences("Before a move back:", report.beforeMoveBack());
     showSentences("Not checked:", report.unchecked());
@@ -150,6 +153,9 @@ final class DoctorDisplay {
       json.name("before_move_back").begin('[');
       report.beforeMoveBack().forEach(json::text);
       json.end(']');
+    }
+    if (report.placement().replicas() != null) {
+      report.placement().replicas().addTo(json);
     }
     addPlacement(json, report.placement());
     json.end('}').line();

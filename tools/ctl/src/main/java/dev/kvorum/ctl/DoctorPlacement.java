@@ -6,13 +6,15 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The part of a member's report that says where the leader is, and how the members reach each other.
 ///
 /// @param priorities of the voters that have told their facts
-record DoctorPlacement(String whyLeader, Map<Long, Long> priorities, List<Link> links) {
+record DoctorPlacement(
+    String whyLeader, Map<Long, Long> priorities, List<Link> links, @Nullable DoctorReplicas replicas) {
   /// Of a single member, of etcd and of an older Kvorum.
-  static final DoctorPlacement NONE = new DoctorPlacement("", Map.of(), List.of());
+  static final DoctorPlacement NONE = new DoctorPlacement("", Map.of(), List.of(), null);
 
   /// @param state `up`, `down` or `cut`
   record Link(long memberId, long otherId, String state, long roundTripNanos) {}
@@ -37,7 +39,7 @@ record DoctorPlacement(String whyLeader, Map<Long, Long> priorities, List<Link> 
         priorities.put(member.number(Pb.MemberReport.ID), member.number(Pb.MemberReport.LEADER_PRIORITY));
       }
     }
-    return links.isEmpty() ? NONE : new DoctorPlacement(report.text(Pb.ReportResponse.WHY_LEADER), priorities, links);
+    return new DoctorPlacement(report.text(Pb.ReportResponse.WHY_LEADER), priorities, links, DoctorReplicas.of(report));
   }
 
   boolean hasPriorities() {

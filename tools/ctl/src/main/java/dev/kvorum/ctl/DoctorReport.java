@@ -84,14 +84,33 @@ record DoctorReport(
             Problem.NO_LEADER, true, 0,
             "There is no leader at " + String.join(", ", leaderless) + ". Writes and logins with a password fail.",
             "Start the stopped members on their data, or repair the network. The command succeeds once there is a"
-                + " leader.",
+                + " leader. If a majority is lost, keep all data directories, and run `etcdctl cluster recover` if all"
+                + " running members have --cluster-commands, or else `etcdutl recover` on the newest data.",
             new Step(Step.AS_LISTED, leaderless.getFirst(), "endpoint status -w table"));
+    return only(finding, leaderless, refusals, "Without a leader, it needs a client certificate or --auth-jwt-token.");
+  }
+
+  /// A report without members. Only a member with data and `--cluster-commands` answers while it waits.
+  static DoctorReport ofWaiting(EndpointAnswers refusals) {
+    Finding finding =
+        new Finding(
+            Problem.NO_QUORUM, true, 0,
+            "No leader has been found since the start at " + String.join(", ", refusals.waiting())
+                + ". All reads and writes fail there.",
+            "Start the stopped members on their data, or repair the network. If no majority of the voters can be"
+                + " started, keep all data directories, and run `etcdctl cluster recover`. The command prints its plan"
+                + " and what may be lost, and changes nothing.",
+            new Step(Step.AS_LISTED, String.join(",", refusals.failed().keySet()), "cluster recover"));
+    return only(finding, refusals.waiting(), refusals, "A member tells nothing before it has had a leader.");
+  }
+
+  /// @param explained the endpoints that `finding` is about
+  private static DoctorReport only(Finding finding, List<String> explained, EndpointAnswers refusals, String why) {
     Map<String, CallException> others = new LinkedHashMap<>(refusals.failed());
-    leaderless.forEach(others::remove);
+    explained.forEach(others::remove);
     return new DoctorReport(
-        0, List.of(), 0, -1, List.of(finding),
-        List.of("Everything else. Without a leader, it needs a client certificate or --auth-jwt-token."),
-        ClusterFacts.UNKNOWN, new EndpointAnswers(Map.of(), others), DoctorPlacement.NONE, List.of());
+        0, List.of(), 0, -1, List.of(finding), List.of("Everything else. " + why), ClusterFacts.UNKNOWN,
+        new EndpointAnswers(Map.of(), others), DoctorPlacement.NONE, List.of());
   }
 
   boolean lacksMembers() {
@@ -114,7 +133,8 @@ record DoctorReport(
     List<Finding> found = new ArrayList<>();
     for (Map.Entry<String, CallException> failure : endpoints.down().entrySet()) {
       String endpoint = failure.getKey();
-      if (members.stream().noneMatch(member -> !member.isReachable() && advertises(member, endpoint))) {
+      boolean isExplained = leaderId == 0 && endpoints.waiting().contains(endpoint);
+      if (!isExplained && members.stream().noneMatch(member -> !member.isReachable() && advertises(member, endpoint))) {
         found.add(
             new Finding(
                 Problem.ENDPOINT_DOWN, false, 0,

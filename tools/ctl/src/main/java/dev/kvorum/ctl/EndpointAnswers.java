@@ -105,6 +105,14 @@ record EndpointAnswers(Map<String, Message> received, Map<String, CallException>
     return down;
   }
 
+  /// For a call that needs no leader: the members that have had none since their start, and so serve only `cluster`.
+  List<String> waiting() {
+    return failed.entrySet().stream()
+        .filter(failure -> failure.getValue().text().equals(EtcdError.NO_LEADER.message()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
   /// @throws ToolException with the reason of each endpoint, if none has answered
   Message first() throws ToolException {
     if (received.isEmpty()) {

@@ -15,6 +15,10 @@ import java.util.stream.Stream;
 /// nothing either, because a member can be behind. So the evidence is two linearizable reads that one log cannot
 /// explain.
 final class SplitBrainRules {
+  private static final String AFTER_COMMAND =
+      " If `etcdctl cluster` has replaced one of the clusters, repair the peer network instead: its members then set"
+          + " their data aside and join the successor.";
+
   private SplitBrainRules() {}
 
   /// @param clusterId of the cluster that the other findings are about
@@ -62,7 +66,7 @@ final class SplitBrainRules {
         Problem.SPLIT_BRAIN, true, 0,
         "Split brain: " + describe(one) + " and " + describe(other) + " are separate clusters, and both take writes.",
         "Stop the clients. Save a snapshot of each cluster, and decide which one to keep. Stop the members of the"
-            + " other, and add them to the remaining cluster with empty data directories.",
+            + " other, and add them to the remaining cluster with empty data directories." + AFTER_COMMAND,
         memberList(one), memberList(other));
   }
 
@@ -79,7 +83,7 @@ final class SplitBrainRules {
         "The endpoint %s belongs to cluster %x, not to cluster %x."
             .formatted(view.endpoint(), view.clusterId(), clusterId),
         "Clients with these endpoints write to both clusters. Correct the endpoints. If these members should be one"
-            + " cluster, it has a split brain: stop the clients.",
+            + " cluster, it has a split brain: stop the clients." + AFTER_COMMAND,
         memberList(view));
   }
 

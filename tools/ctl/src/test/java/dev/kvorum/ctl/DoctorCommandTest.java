@@ -9,11 +9,14 @@ import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Ports;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// `DoctorTrialTest` in `interop` provokes the findings in processes, and runs the printed commands.
 class DoctorCommandTest {
@@ -64,6 +67,23 @@ class DoctorCommandTest {
             .contains("kvorum_peer_link_up{Local=\"" + second + "\",Remote=\"" + third + "\"} 0\n")
             .contains("kvorum_leader_transfers_total{reason=\"priority\"} 0\n");
       }
+    }
+  }
+
+  @Test
+  void theLagOfTheBestReadReplicaIsShown(@TempDir Path directory) {
+    String voterUrl = "http://127.0.0.1:" + Ports.reserve();
+    String replicaUrl = "http://127.0.0.1:" + Ports.reserve();
+    BiFunction<String, String, Kvorum.Builder> member =
+        (name, url) ->
+            Kvorum.builder().name(name).dataDir(directory.resolve(name)).initialCluster("a=" + voterUrl)
+                .listenPeerUrls(url).initialAdvertisePeerUrls(url).flag("max-learners", "2");
+    member.apply("a", voterUrl).start().close(); // an automatic founding would wait for callers
+    try (Etcdctl voter = new Etcdctl(member.apply("a", voterUrl).initialClusterState("auto").start());
+        var _ = member.apply("b", replicaUrl).flag("read-replica", "true").start()) {
+      assertThat(voter.run("doctor").out()).contains("\nRead replicas: b. The best, b, is 0 revisions (");
+      assertThat(voter.run("doctor -w json").out())
+          .contains("\"read_replicas\":{\"names\":[\"b\"],\"best\":\"b\",\"revision\":1,\"lag_revisions\":0,");
     }
   }
 

@@ -25,7 +25,7 @@ final class BackupRules {
         .map(member -> member.facts().backup().unrestoredHistory())
         .filter(history -> !history.isEmpty())
         .findFirst()
-        .ifPresent(history -> findings.add(notRestored(history)));
+        .ifPresent(history -> findings.add(notRestored(cluster, history)));
     partlyOff(cluster).ifPresent(findings::add);
   }
 
@@ -50,13 +50,18 @@ final class BackupRules {
     return member.answer() != null && member.facts().backup().isContinuous();
   }
 
-  private static Finding notRestored(String history) {
+  private static Finding notRestored(ClusterFacts cluster, String history) {
+    boolean isLive = cluster.allowsCommands();
     return new Finding(
         Problem.BACKUP_NOT_RESTORED, true, 0,
         "This cluster began empty, but its backup holds the data of an earlier cluster: " + history + ".",
-        "If the volumes were lost, stop the clients, and restore that history with `etcdutl backup restore`. Otherwise"
-            + " delete its directory in the store, or give this cluster its own --backup-url.",
-        Step.shell("etcdutl backup list \"$ETCD_BACKUP_URL\""));
+        "If the volumes were lost, stop the clients, and restore that history"
+            + (isLive ? ". The command prints the plan, and changes nothing." : " with `etcdutl backup restore`.")
+            + " If that history is not wanted, delete its directory in the store, or give this cluster its own"
+            + " --backup-url.",
+        isLive
+            ? cluster.atAll("cluster restore --history " + Step.quote(history))
+            : Step.shell("etcdutl backup list \"$ETCD_BACKUP_URL\""));
   }
 
   private static Optional<Finding> lagging(ClusterFacts cluster, Backup backup) {

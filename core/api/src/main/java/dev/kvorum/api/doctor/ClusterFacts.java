@@ -93,16 +93,31 @@ public record ClusterFacts(
             .thenComparing(member -> member.id() == leader));
   }
 
+  /// Whether all members that run take part in `etcdctl cluster`.
+  boolean allowsCommands() {
+    return members.stream()
+        .filter(ExaminedMember::isReachable)
+        .allMatch(member -> member.answer() != null && member.facts().allowsCommands());
+  }
+
+  /// Whether `etcdctl cluster recover` would find a survivor to continue from.
+  boolean canRecover() {
+    return allowsCommands() && members.stream().anyMatch(ExaminedMember::isHealthy);
+  }
+
   /// A command that any voter can serve.
   Step etcdctl(String words) {
     Step step = best().etcdctl(words);
     return new Step(0, step.endpoint(), step.words());
   }
 
-  /// Lists the URLs, because `--cluster` needs a leader.
   Step statusOfAll() {
+    return atAll("endpoint status -w table");
+  }
+
+  /// Lists the URLs, because `--cluster` needs a leader.
+  Step atAll(String words) {
     String urls = members.stream().flatMap(each -> each.clientUrls().stream()).collect(Collectors.joining(","));
-    String words = "endpoint status -w table";
     return urls.isEmpty() ? etcdctl(words) : new Step(Step.AS_LISTED, urls, words);
   }
 }

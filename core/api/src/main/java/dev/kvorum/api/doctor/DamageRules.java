@@ -26,7 +26,8 @@ final class DamageRules {
               "Members hold different data. The logs of these members name the keys: "
                   + ExaminedMember.labels(witnesses) + ".",
               "Compare the hashes at one revision, and replace the member that differs from the majority. Without a"
-                  + " majority, restore the whole cluster.",
+                  + " majority, restore the whole cluster"
+                  + (cluster.allowsCommands() ? " with `etcdctl cluster restore`." : " with `etcdutl`."),
               cluster.etcdctl("endpoint hashkv --cluster -w table")));
     }
   }
@@ -41,6 +42,9 @@ final class DamageRules {
     } else if (best.isHealthy() && !best.isLearner()) {
       advice = "Save a snapshot of a healthy member. Then replace the damaged member, unless self-healing does.";
       step = best.saveSnapshot();
+    } else if (cluster.canRecover()) {
+      advice = "No healthy voter answers. Start one if there is one. Otherwise stop the damaged voters, keep their data"
+          + " directories, and run `etcdctl cluster recover`, which can continue from " + best.label() + ".";
     } else {
       advice = "No healthy voter answers. Start one if there is one. Otherwise copy the data directory and restore a"
           + " backup, which loses the writes after that backup.";

@@ -6,10 +6,11 @@ import org.jspecify.annotations.Nullable;
 /// What one member tells about itself.
 ///
 /// @param history null if it is unknown
+/// @param allowsCommands whether the member takes part in `etcdctl cluster`
 public record MemberFacts(
     Raft raft, Space space, @Nullable History history, Syncs syncs, Backup backup, List<Certificate> certificates,
     boolean isDamaged, Events events, Shortages shortages, QuotaFacts quotas, DelayFacts delays,
-    NetworkFacts network) {
+    NetworkFacts network, boolean allowsCommands) {
 
   /// @param leaderId 0 for none
   /// @param settledIndex the commit index of at least [#SETTLE_SECONDS] ago, or 0

@@ -44,13 +44,27 @@ final class QuorumRules {
   }
 
   private static Finding noQuorum(ClusterFacts cluster) {
+    boolean canRecover = cluster.canRecover();
     return new Finding(
         Problem.NO_QUORUM, true, 0,
         "Only " + cluster.reachableVoters() + " of " + cluster.voters().size() + " voters can be reached, and a leader"
             + " needs " + cluster.quorum() + ". Writes and linearizable reads fail.",
-        "Start the stopped members on their data, or repair the network. The command shows whether the other members"
-            + " run and have a leader of their own.",
-        cluster.statusOfAll());
+        "Start the stopped members on their data, or repair the network. " + recovery(cluster)
+            + (canRecover
+                ? " The command prints its plan and what may be lost, and changes nothing."
+                : " The command shows whether the other members run and have a leader of their own."),
+        canRecover ? cluster.atAll("cluster recover") : cluster.statusOfAll());
+  }
+
+  private static String recovery(ClusterFacts cluster) {
+    String start = "If no majority of the voters can be started, keep all data directories, and ";
+    if (cluster.canRecover()) {
+      return start + "run `etcdctl cluster recover`.";
+    }
+    return cluster.members().stream().anyMatch(ExaminedMember::isHealthy)
+        ? start + "stop all members. Copy the newest directory, and run `etcdutl recover --data-dir` on it, which"
+            + " removes all other members."
+        : start + "restore a backup, unless a stopped member has sound data.";
   }
 
   private static Finding noLeader(ClusterFacts cluster) {
@@ -78,9 +92,7 @@ final class QuorumRules {
       if (cluster.failuresTolerated() < 0) {
         return new Finding(
             Problem.MEMBER_DOWN, isCritical, member.id(), message,
-            "A removal needs a quorum. Start the member at the peer URL that the command shows. If no majority of the"
-                + " voters can be started, stop all members, copy the newest data directory, and run"
-                + " \"etcdutl recover --data-dir\" on it, which removes all other members.",
+            "A removal needs a quorum. Start the member at the peer URL that the command shows. " + recovery(cluster),
             cluster.etcdctl("member list --consistency=s -w table"));
       }
       return new Finding(

@@ -49,12 +49,13 @@ class DoctorTest {
     DelayFacts delays = DelayFacts.NONE;
     NetworkFacts network = NetworkFacts.NONE;
     boolean isEtcd;
+    boolean allowsCommands;
 
     ExaminedMember build(int id) {
       MemberFacts facts =
           new MemberFacts(
               raft, space, history, syncs, backup, certificates, isDamaged, events, shortages, quotas, delays,
-              network);
+              network, allowsCommands);
       boolean answers = isUp && !isEtcd;
       return new ExaminedMember(
           id, "m" + id, List.of("http://m" + id), isLearner, isReadReplica, isUp, answers ? facts : null);
@@ -95,6 +96,47 @@ class DoctorTest {
     assertFound("member-down");
     all.forEach(draft -> draft.raft = new Raft(3, 0, 100, 100, 90));
     assertFound("no-leader!", "member-down");
+  }
+
+  @Test
+  void aLostQuorumNamesTheRecoveryThatWouldWork() {
+    Draft replica = addReplica();
+    all.forEach(draft -> draft.raft = new Raft(3, 0, 100, 100, 90));
+    all.subList(0, 2).forEach(draft -> draft.isUp = false);
+    replica.allowsCommands = true;
+    assertFound("no-quorum!", "member-down!", "member-down!");
+    assertThat(findings().get(0).advice()).contains("etcdutl recover").doesNotContain("cluster recover");
+    assertThat(command()).endsWith("endpoint status -w table");
+
+    all.get(2).allowsCommands = true;
+    assertThat(command())
+        .isEqualTo("ETCDCTL_ENDPOINTS=http://m1,http://m2,http://m3,http://m4 etcdctl cluster recover");
+    all.get(2).isEtcd = true;
+    assertThat(command()).doesNotContain("recover");
+    all.get(2).isUp = false;
+    assertThat(command()).endsWith("cluster recover");
+
+    replica.isDamaged = true;
+    assertThat(findings())
+        .noneMatch(finding -> (finding.advice() + finding.command(Step::line)).contains("recover"))
+        .anyMatch(finding -> finding.code().equals("no-quorum") && finding.advice().contains("restore a backup"));
+  }
+
+  @Test
+  void damagedVotersAreRecoveredFromAReadReplica() {
+    all.forEach(draft -> draft.isDamaged = true);
+    addReplica();
+    assertThat(findings().get(0).advice()).contains("restore a backup");
+    all.forEach(draft -> draft.allowsCommands = true);
+    assertThat(findings().get(0).advice()).contains("`etcdctl cluster recover`", "from m4");
+  }
+
+  private Draft addReplica() {
+    Draft replica = new Draft();
+    replica.isLearner = true;
+    replica.isReadReplica = true;
+    all.add(replica);
+    return replica;
   }
 
   /// Gives each member its links.
@@ -395,6 +437,9 @@ class DoctorTest {
   void aBackupThatWasNotRestoredIsCritical() {
     all.forEach(draft -> draft.backup = new Backup(true, 1, 2, "cdf818194e3a8c32-3a089649"));
     assertFound("backup-not-restored!");
+    assertThat(command()).startsWith("etcdutl backup list");
+    all.forEach(draft -> draft.allowsCommands = true);
+    assertThat(command()).endsWith(" etcdctl cluster restore --history cdf818194e3a8c32-3a089649");
   }
 
   @Test

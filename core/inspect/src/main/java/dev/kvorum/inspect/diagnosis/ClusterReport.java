@@ -163,7 +163,8 @@ record ClusterReport(MemberView local, FactsSurvey.Result survey, boolean isRoot
         new DelayFacts(told.getDelaysList().stream().map(this::decode).toList(), told.getHasLackedLeader()),
         new NetworkFacts(
             told.getLinksList().stream().map(this::decode).toList(), told.getHeartbeatNanos(),
-            told.getElectionNanos()));
+            told.getElectionNanos()),
+        told.getAllowsCommands());
   }
 
   private NetworkFacts.Link decode(PeerLink told) {

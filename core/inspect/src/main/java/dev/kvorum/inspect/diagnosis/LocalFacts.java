@@ -64,6 +64,7 @@ final class LocalFacts {
             .setClusterId(local.clusterId())
             .setMemberId(local.memberId())
             .setVersion(local.config().serverVersion())
+            .setAllowsCommands(local.config().healing().allowsCommands())
             .setIsDamaged(local.needsReplacement());
     addRaft(facts, now, earlier);
     addSpace(facts, now);

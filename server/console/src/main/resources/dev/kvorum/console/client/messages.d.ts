@@ -89,7 +89,7 @@ declare namespace Api {
   type Storage = Numbers<
     'db_bytes' | 'db_bytes_in_use' | 'quota_bytes' | 'growth_bytes_per_hour' | 'seconds_until_quota'
   >;
-  interface Member extends Storage, Numbers<'lag_entries' | 'sync_nanos' | 'leader_priority'> {
+  interface Member extends Storage, Numbers<'revision' | 'lag_entries' | 'sync_nanos' | 'leader_priority'> {
     id: Int64;
     name?: string;
     client_urls?: string[];

@@ -3,7 +3,7 @@ import { call } from '../client/gateway.js';
 import { a, div, dl, fragment } from '../components/elements.js';
 import { pageHeader, stat, statusDot } from '../components/layout.js';
 import { emptyState, whenLoaded } from '../components/states.js';
-import { formatCount, parseId, plural } from '../data/format.js';
+import { amount, formatCount, parseId, plural } from '../data/format.js';
 import { databaseStat } from '../space/quota.js';
 import { useAccess } from '../state/access.js';
 import { healthOf, memberName, membersByName, ownMember, useReport } from '../state/cluster.js';
@@ -33,6 +33,7 @@ export function OverviewPage({ params }) {
                 report.leader_id ? `${memberName(report, report.leader_id)} is the leader` : 'Writes are not possible',
               ),
               toleranceStat(report),
+              replicasStat(report),
               stat(
                 isRoot ? 'Keys' : 'Keys you may read',
                 usage.data ? formatCount(usage.data.total?.keys) : '–',
@@ -57,6 +58,26 @@ function toleranceStat({ members = [], failures_tolerated: tolerated = 0 }) {
     'May still fail',
     tolerated < 0 ? 'No quorum' : plural(tolerated, 'member'),
     `${reachable.length} of ${plural(voters.length, 'voter')} reachable`,
+  );
+}
+
+/**
+ * The best read replica tells what a recovery at its site would lose.
+ * @param {Api.Report} report
+ */
+function replicasStat(report) {
+  const replicas = membersByName(report).filter((member) => member.is_read_replica && !member.is_damaged);
+  const [best] = replicas.sort((one, other) => amount(one.lag_entries) - amount(other.lag_entries));
+  if (!best) {
+    return null;
+  }
+  const leader = report.members?.find((member) => member.role === 'LEADER' && member.has_details);
+  const name = memberName(report, best.id);
+  const lag = Math.max(0, amount(leader?.revision) - amount(best.revision));
+  return stat(
+    'Best read replica',
+    leader ? plural(lag, 'revision') : '–',
+    leader ? `Lag of ${name} behind the leader` : `${name} is at revision ${best.revision ?? '0'}`,
   );
 }
 
