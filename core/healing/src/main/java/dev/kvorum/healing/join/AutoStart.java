@@ -43,7 +43,7 @@ public final class AutoStart {
   private final MemberDirectory directory;
   private final Restoration restoration;
   /// Whether a voter that is to be a read replica tries to give up its vote.
-  private boolean mayLeave = true;
+  private boolean mayLeave;
 
   /// The data is sound, but an operator's command needs the member without it.
   private static final class ObsoleteDataException extends IOException {
@@ -59,8 +59,9 @@ public final class AutoStart {
 
   private AutoStart(
       World world, MemberConfig flags, StartupLinks links, @Nullable RestoreSource backup, StartHooks hooks,
-      HealingLog log, ForceCheck force)
+      HealingLog log, ForceCheck force, boolean mayLeave)
       throws IOException {
+    this.mayLeave = mayLeave;
     this.world = world;
     this.log = log;
     this.force = force;
@@ -80,9 +81,9 @@ public final class AutoStart {
         links,
         force ->
             (world, config, log) -> {
-              for (boolean mayLeave = true; ; ) {
-                AutoStart start = new AutoStart(world, config, links, backup, hooks, log, force);
-                start.mayLeave = mayLeave;
+              boolean mayLeave = true;
+              while (true) {
+                AutoStart start = new AutoStart(world, config, links, backup, hooks, log, force, mayLeave);
                 try {
                   return start.run();
                 } catch (StartAgainException e) {

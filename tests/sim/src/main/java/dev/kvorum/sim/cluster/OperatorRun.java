@@ -139,7 +139,7 @@ public final class OperatorRun {
     List<KvClient> clients = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       clients.add(new KvClient(cluster, random.split(), memory, requests, i));
-      clients.getLast().begin(60, 25 * SECOND);
+      clients.getLast().begin(60, 15 * SECOND);
     }
     WatchClient watcher = new WatchClient(cluster, random.split(), memory, 0, cluster.scenario().keys());
     watcher.begin();
@@ -156,6 +156,7 @@ public final class OperatorRun {
     }
     await("the clients do not end", () -> clients.stream().allMatch(KvClient::isDone));
     watcher.end();
+    pass(SECOND); // the last read must come after the last event
     spawnOperator(() -> clients.getFirst().insist(KvClient.everything(), any(cluster.nodes()), CALM_NANOS));
     await("the last read does not end", () -> operators == 0);
     return memory;
