@@ -2,7 +2,7 @@
 ///
 /// `health` asks how the members are. `log` compares their logs, and `compare` their data. `join` brings members into
 /// the cluster, `space` recovers space, and `succession` serves `etcdctl cluster`. Each step that can lose data is
-/// decided by a pure function, such as `LogOutlines.conflict`, `StartRules`, `EntryRules`, `JoinRules` and `Mismatch.of`.
+/// decided by a pure function, such as `StartRules`, `EntryRules`, `JoinRules`, `PlanRules` or `Mismatch.of`.
 @NullMarked
 package dev.kvorum.healing;
 
