@@ -88,12 +88,11 @@ public final class CommandService {
     } else {
       Consumer<String> admitted =
           user -> {
-            onUser.accept(user);
             if (!worker.offer(() -> answer(request, caller, reply))) {
               reply.refuse(PlanRules.notNow(config.name() + " is busy with other commands, or stopping"));
             }
           };
-      root.check(rights, request, caller, Reply.of(admitted, reply::refuse));
+      root.check(rights, request, caller, onUser, Reply.of(admitted, reply::refuse));
     }
   }
 

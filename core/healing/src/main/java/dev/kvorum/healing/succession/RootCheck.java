@@ -36,23 +36,25 @@ final class RootCheck {
     this.credentials = credentials;
   }
 
+  /// @param onUser hears who the caller is, also if that user is then refused
   /// @param reply gets the user; an empty name while authentication is disabled
-  void check(AuthView rights, CommandRequest request, Caller caller, Reply<String> reply) {
+  void check(AuthView rights, CommandRequest request, Caller caller, Consumer<String> onUser, Reply<String> reply) {
+    Consumer<String> known = onUser.andThen(user -> requireRoot(rights, user, reply));
     String token = caller.token();
     SignedTokens signed = credentials.signed();
     if (!rights.isEnabled()) {
       reply.complete("");
     } else if (!request.getUser().isEmpty()) {
-      checkPassword(rights, request, reply);
+      checkPassword(rights, request, Reply.of(known, reply::refuse));
     } else if (token != null) {
       Identity who = signed == null ? null : signed.verify(token.replaceFirst("^Bearer ", ""));
       if (who == null || who.authRevision() < rights.revision()) {
         reply.refuse(EtcdException.of(EtcdError.INVALID_AUTH_TOKEN));
       } else {
-        requireRoot(rights, who.user(), reply);
+        known.accept(who.user());
       }
     } else {
-      requireRoot(rights, Objects.requireNonNullElse(caller.certificateName(), ""), reply);
+      known.accept(Objects.requireNonNullElse(caller.certificateName(), ""));
     }
   }
 
@@ -68,7 +70,7 @@ final class RootCheck {
         isRight -> {
           if (isRight) {
             last = shown;
-            requireRoot(rights, user.name(), reply);
+            reply.complete(user.name());
           } else {
             reply.refuse(EtcdException.of(EtcdError.AUTH_FAILED));
           }
