@@ -13,6 +13,7 @@ import dev.kvorum.client.rpc.CallException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class DoctorReportTest {
@@ -30,7 +31,7 @@ class DoctorReportTest {
   }
 
   private DoctorReplicas replicas() throws WireFormatException {
-    return DoctorReplicas.of(new Message(report.toByteArray()));
+    return Objects.requireNonNull(DoctorReplicas.of(new Message(report.toByteArray())));
   }
 
   @Test

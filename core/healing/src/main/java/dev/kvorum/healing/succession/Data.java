@@ -32,6 +32,11 @@ sealed interface Data {
     return null;
   }
 
+  /// Whether Raft has a connection to the member at that address.
+  default boolean isConnectedTo(List<String> peerUrls) {
+    return false;
+  }
+
   private static @Nullable AuthView rightsOf(long memberId, MembershipView members, AuthView rights) {
     return members.member(memberId) == null ? null : rights;
   }
@@ -102,6 +107,12 @@ sealed interface Data {
       PeerState peer = local.peers().of(leader);
       MemberStatus status = peer.link().isUp() ? peer.status() : null;
       return leader != 0 && ((own != null && !own.isLearner()) || (status != null && status.getIsLeader()));
+    }
+
+    @Override
+    public boolean isConnectedTo(List<String> peerUrls) {
+      ClusterMember member = Statuses.memberAt(local.state().membership().members(), peerUrls);
+      return member != null && local.peers().of(member.id()).link().isUp();
     }
 
     @Override

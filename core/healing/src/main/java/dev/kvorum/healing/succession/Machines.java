@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 record Machines(StartupLinks links, MemberConfig config, OwnState own, Runnable wake) {
   static final PeerMethod<StateQuery, MemberState> STATE =
       new PeerMethod<>("succession", StateQuery.parser(), MemberState.parser());
+  /// For a member that is known to run. On a busy machine, its first TLS handshake can take too long.
+  private static final int ATTEMPTS = 3;
 
   /// @param states of the members that have answered
   /// @param unfit the addresses at which a member runs that does not serve the question
@@ -148,9 +150,15 @@ record Machines(StartupLinks links, MemberConfig config, OwnState own, Runnable 
         return survey;
       }
       asked.addAll(more);
-      Replies replies = askAll(more, query());
-      states.addAll(replies.states());
-      unfit.addAll(replies.unfit());
+      for (int attempt = 0; attempt < ATTEMPTS && !more.isEmpty(); attempt++) {
+        Replies replies = askAll(more, query());
+        states.addAll(replies.states());
+        unfit.addAll(replies.unfit());
+        more =
+            more.stream()
+                .filter(urls -> replies.at(urls) == null && !unfit.contains(urls) && own.data().isConnectedTo(urls))
+                .toList();
+      }
     }
   }
 }

@@ -13,6 +13,7 @@ import dev.kvorum.member.bootstrap.CheckedFile;
 import dev.kvorum.member.config.MemberConfig;
 import java.io.IOException;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -80,7 +81,7 @@ final class OwnState {
   /// Without the log of a running member. The plan is read before the lineage, which the owner sets first, so a founder
   /// never seems to have withdrawn a plan that it has carried out.
   MemberState.Builder now() {
-    Plan plan = held.get();
+    Plan plan = Objects.requireNonNull(held.get());
     StoredSuccession durable = stored;
     Failure last = failure;
     MemberState.Builder state = data.describe(settings.toBuilder());
@@ -102,7 +103,7 @@ final class OwnState {
   }
 
   boolean hasHeardOfSuccessor(long clusterId) {
-    return heard.get().getAncestorIdsList().contains(clusterId);
+    return Objects.requireNonNull(heard.get()).getAncestorIdsList().contains(clusterId);
   }
 
   /// A member holds one plan at a time. A pledge gives way only to a plan that descends from it.
@@ -188,7 +189,7 @@ final class OwnState {
 
   /// The plan that waits for the owner, or null.
   @Nullable Plan offered() {
-    Plan plan = held.get();
+    Plan plan = Objects.requireNonNull(held.get());
     return Lineages.idOf(plan) == Lineages.idOf(pledge()) ? null : plan;
   }
 

@@ -121,8 +121,8 @@ record PlanRules(ClusterCommand command, ClusterSurvey survey) {
       requireLostQuorum();
     } else if (own.getPhase() != MemberState.Phase.RUNNING || !survey.isMajority(any -> true)) {
       throw notNow(
-          own.getName() + " is starting, or reaches no majority of the voters. If these are lost, run `etcdctl cluster"
-              + " recover` first");
+          own.getName() + " is starting, or reaches no majority of the voters"
+              + (own.getHasLeader() ? "; try again" : ". If these are lost, run `etcdctl cluster recover` first"));
     } else if (is(Kind.RESTORE) && !machineOf(own, survey.machines()).getIsVoter()) {
       throw notNow(own.getName() + " is a read replica; ask a voter");
     }

@@ -71,7 +71,7 @@ class RootCheckTest {
     List<String> outcomes = new ArrayList<>();
     check.check(
         machine.auth().view(), CommandRequest.newBuilder().setUser(user).setPassword(password).build(),
-        new Caller(token, certificate, "test", Runnable::run),
+        new Caller(token, certificate, "test", Runnable::run), known -> {},
         Reply.of(outcomes::add, why -> outcomes.add(why.text())));
     return String.join(" and ", outcomes);
   }
