@@ -26,7 +26,7 @@ func In(dir string) Files {
 }
 
 // Write creates ca.pem, cert.pem and key.pem in a directory. The keys are RSA
-// keys of 2,048 bits, which is kubeadm's default.
+// keys of 2,048 bits, which is kubeadm's default. The names below site.test are for tests with a hosts file.
 func Write(dir string) (Files, error) {
 	ca := &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "ca"},
@@ -38,7 +38,7 @@ func Write(dir string) (Files, error) {
 	}
 	der, key, err := sign(&x509.Certificate{
 		SerialNumber: big.NewInt(2), Subject: pkix.Name{CommonName: "localhost"},
-		DNSNames: []string{"localhost"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
+		DNSNames: []string{"localhost", "*.site.test"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
 		KeyUsage:    x509.KeyUsageDigitalSignature | x509.KeyUsageKeyEncipherment,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
 	}, ca, caKey)

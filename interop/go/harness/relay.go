@@ -12,7 +12,13 @@ import (
 // roundTrip to each exchange. It returns its own port. Bandwidth is not limited.
 func StartRelay(tb testing.TB, port int, roundTrip time.Duration) int {
 	tb.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	return StartRelayAt(tb, "127.0.0.1:0", port, roundTrip)
+}
+
+// StartRelayAt is [StartRelay] on a given address.
+func StartRelayAt(tb testing.TB, address string, port int, roundTrip time.Duration) int {
+	tb.Helper()
+	listener, err := net.Listen("tcp", address)
 	if err != nil {
 		tb.Fatal(err)
 	}
