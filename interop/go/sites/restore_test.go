@@ -31,7 +31,7 @@ func TestASnapshotOfEtcdIsRestoredUnlessItIsDamaged(t *testing.T) {
 	c.mustNotChange(func() {
 		c.mustRefuse(c.all, "checksum does not match", "restore", inValue)
 		c.mustRefuse(c.all, "checksum does not match", "restore", inStructure)
-		c.mustRefuse(c.all, "page", "restore", inStructure, "--skip-hash-check")
+		c.mustRefuse(c.all, "the database is damaged", "restore", inStructure, "--skip-hash-check")
 	})
 
 	c.carryOut("restore", "--snapshot="+snapshot)
@@ -62,6 +62,6 @@ func TestAWrongBackupKeyIsRefused(t *testing.T) {
 	c.writeBackupKey()
 	c.launch(c.a...)
 	c.awaitRoles(c.a, nil)
-	c.mustNotChange(func() { c.mustRefuse(c.all, "key", "restore", moment) })
+	c.mustNotChange(func() { c.mustRefuse(c.all, "a key that the key file lacks", "restore", moment) })
 	c.mustHave(c.a, "key", "2")
 }

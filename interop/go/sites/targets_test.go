@@ -19,6 +19,7 @@ const (
 	valueBytes = 10_000
 	valueCount = 10_000
 	txnValues  = 100
+	timeOfDay  = "15:04:05.000"
 )
 
 // The figures depend on the machine, so they are printed and not judged.
@@ -103,12 +104,16 @@ func startWriter(t *testing.T, client *clientv3.Client, timeout time.Duration) *
 			now := time.Now()
 			if err != nil {
 				w.failures.Add(1)
-				t.Logf("%s: a put has failed: %v", now.UTC().Format("15:04:05.000"), err)
+				t.Logf("%s: a put has failed: %v", now.UTC().Format(timeOfDay), err)
 				continue
 			} else if last.IsZero() {
 				w.first, last = now, now
 			}
-			w.longestPause.Store(max(w.longestPause.Load(), int64(now.Sub(last))))
+			pause := now.Sub(last)
+			if pause > 500*time.Millisecond {
+				t.Logf("%s: a pause of %d ms has ended", now.UTC().Format(timeOfDay), pause.Milliseconds())
+			}
+			w.longestPause.Store(max(w.longestPause.Load(), int64(pause)))
 			last = now
 			w.puts.Add(1)
 		}
