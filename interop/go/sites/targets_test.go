@@ -51,7 +51,7 @@ func TestMeasureASwitchoverAndARecovery(t *testing.T) {
 	writer.awaitPuts(10)
 	writer.stop()
 	c.awaitRoles(c.b, c.a)
-	t.Logf("FIGURE switchover: longest pause %d ms (target 1000 ms; %d ms before it), %d failed puts, done after %.1f s",
+	t.Logf("FIGURE switchover: longest pause %d ms (target 1000; before it %d), %d failed puts, done after %.1f s",
 		time.Duration(writer.longestPause.Load()).Milliseconds(), quiet.Milliseconds(), writer.failures.Load(),
 		took.Seconds())
 
