@@ -158,6 +158,7 @@ public final class AutoStart {
               other -> StartRules.isOutsider(config, own, other));
       if (isLeaving && answers.statuses().anyMatch(other -> letsLeave(own, other))) {
         mayLeave = false;
+        directory.leavingId().write(own.memberId());
         throw new ObsoleteDataException(OldData.DEMOTED, "an operator has made this voter a read replica");
       }
       isRolledBack |= own.isRolledBack(answers);

@@ -72,7 +72,8 @@ public record MemberDirectory(Disk disk, MemberConfig config) {
     return new NumberMarker(disk, config.memberDir(), "force-flag-");
   }
 
-  /// The ID of a voter that removes itself to become a read replica. Any other removed member stays out.
+  /// The ID of a voter that has asked for its removal, to become a read replica. Any other removed member stays
+  /// out.
   public NumberMarker leavingId() {
     return new NumberMarker(disk, config.memberDir(), "leaving-");
   }
