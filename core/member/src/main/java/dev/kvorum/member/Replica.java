@@ -302,11 +302,26 @@ final class Replica {
         .log("the member has been permanently removed from the cluster");
     leaseKeeper.retire();
     leaderCalls.end();
+    if (isLeaving()) {
+      refuseRequests();
+      applyLoop.loop().schedule(ready ? 0 : REMOVED_NANOS, context.lifecycle()::restartRequired);
+      return;
+    }
     // A member on an old volume learns at its next start whether it has a successor.
     boolean mayBeOutdated = startCheck.isUnconfirmed() && !ready && !state.isRemoved();
     Lifecycle lifecycle = context.lifecycle();
     // the delay lets pending messages leave, above all the acknowledgement of this removal
     applyLoop.loop().schedule(REMOVED_NANOS, mayBeOutdated ? lifecycle::restartRequired : lifecycle::removed);
+  }
+
+  /// Whether the member has asked for its removal, and joins again as a read replica at its next start.
+  private boolean isLeaving() {
+    try {
+      return startCheck != Startup.Check.NONE
+          && new MemberDirectory(context.world().disk(), config).leavingId().first() == headers.memberId();
+    } catch (IOException unreadable) {
+      return false;
+    }
   }
 
   private void tellClusterVersion() {

@@ -9,6 +9,7 @@ import dev.kvorum.cli.ToolException;
 import dev.kvorum.env.TimeText;
 import java.io.IOException;
 import java.text.ParseException;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -18,8 +19,8 @@ final class ClusterCommands {
       """
 
       Without --yes, it prints the plan and changes nothing. After an interruption, the same command
-      finishes the work. Replaced data is kept in <data-dir>/set-aside. All members need --self-heal and
-      --cluster-commands, and the caller needs the root role.""";
+      finishes the work. Replaced data is kept in the directory set-aside. All members need --self-heal
+      and --cluster-commands, and the caller needs the root role.""";
 
   private ClusterCommands() {}
 
@@ -115,8 +116,12 @@ final class ClusterCommands {
     return command;
   }
 
-  private static ProtoWriter withVoters(Invocation call, ProtoWriter command) {
-    new TreeSet<>(call.flags().texts("voters")).forEach(name -> command.text(Pb.ClusterCommand.VOTERS, name));
+  private static ProtoWriter withVoters(Invocation call, ProtoWriter command) throws ArgumentsException {
+    List<String> names = call.flags().texts("voters");
+    if (call.flags().isGiven("voters") && (names.isEmpty() || names.contains(""))) {
+      throw new ArgumentsException("--voters needs the names of members, separated by commas");
+    }
+    new TreeSet<>(names).forEach(name -> command.text(Pb.ClusterCommand.VOTERS, name));
     return command;
   }
 }

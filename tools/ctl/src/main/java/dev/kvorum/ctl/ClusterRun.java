@@ -12,6 +12,8 @@ import dev.kvorum.client.rpc.CallOptions;
 import dev.kvorum.client.rpc.Credentials;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,8 @@ final class ClusterRun {
   private final @Nullable SnapshotSource snapshot;
   private final Credentials.@Nullable Password password;
   private final Session cluster;
+  /// The endpoints that have answered the request for a plan. A wait for the others would delay each step.
+  private final List<String> running = new ArrayList<>();
   private String progress = "";
   private long progressNanos = System.nanoTime();
 
@@ -81,7 +85,8 @@ final class ClusterRun {
   private Map.Entry<String, Message> askForPlan() throws ToolException, InterruptedException {
     EndpointAnswers answers =
         EndpointAnswers.ask(cluster, cluster.endpoints(), METHOD, request(new byte[0]).toByteArray(), PLAN_LIMIT);
-    StringBuilder reasons = new StringBuilder("no member has made a plan");
+    running.addAll(answers.received().keySet());
+    StringBuilder reasons = new StringBuilder("no member can carry out the command now");
     for (Map.Entry<String, CallException> failed : answers.failed().entrySet()) {
       CallException why = failed.getValue();
       if (why.code() == GrpcCode.UNIMPLEMENTED) {
@@ -89,6 +94,9 @@ final class ClusterRun {
             ExitStatus.BAD_FEATURE, failed.getKey() + " runs etcd, a gRPC proxy or a Kvorum without this command");
       } else if (!mayPass(why)) {
         throw new ToolException(ExitStatus.ERROR, InspectionText.printable(why.text()));
+      }
+      if (why.code() != GrpcCode.DEADLINE_EXCEEDED) {
+        running.add(failed.getKey());
       }
       reasons.append("\n  ").append(failed.getKey()).append(": ");
       reasons.append(why.code() == GrpcCode.UNAVAILABLE ? why.text() : EndpointAnswers.reason(why));
@@ -111,7 +119,7 @@ final class ClusterRun {
     long offset = -1;
     Session member = cluster.to(planner);
     try {
-      for (int turn = cluster.endpoints().indexOf(planner); ; ) {
+      for (int turn = running.indexOf(planner); ; ) {
         ProtoWriter request = request(plan);
         request.flag(Pb.CommandRequest.IS_REPORTED, isReported);
         if (offset >= 0 && snapshot != null) {
@@ -132,7 +140,7 @@ final class ClusterRun {
         } catch (CallException e) {
           requirePassing(e, hasBegun);
           member.close();
-          member = cluster.to(cluster.endpoints().get(++turn % cluster.endpoints().size()));
+          member = cluster.to(running.get(++turn % running.size()));
           offset = -1;
         }
         if (System.nanoTime() - progressNanos > STALL_LIMIT.toNanos()) {

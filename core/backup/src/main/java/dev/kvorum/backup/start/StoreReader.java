@@ -65,14 +65,14 @@ public record StoreReader(Disk disk, MemberConfig config, BackupTarget target, E
 
   @Override
   public Point find(ClusterCommand command, List<Long> clusterIds) throws IOException {
-    IOException first = null;
+    List<String> misses = new ArrayList<>();
     for (History history : command.getHistory().isEmpty() ? historiesOf(clusterIds) : named(command.getHistory())) {
       Catalog catalog = Catalog.read(history);
       Chain chain;
       try {
         chain = RestorePlan.chainsTo(momentOf(command), catalog).getFirst();
       } catch (IOException notCovered) {
-        first = first == null ? notCovered : first;
+        misses.add("in " + history.name() + ", " + notCovered.getMessage());
         continue;
       }
       if (!chain.segments().isEmpty()) {
@@ -80,7 +80,8 @@ public record StoreReader(Disk disk, MemberConfig config, BackupTarget target, E
       }
       return point(history, chain.end(), 0, catalog.objects().getOrDefault(chain.snapshot(), 0L));
     }
-    throw first != null ? first : new IOException("the store has no history of this cluster" + listing());
+    throw new IOException(
+        (misses.isEmpty() ? "the store has no history of this cluster" : String.join("; ", misses)) + listing());
   }
 
   @Override

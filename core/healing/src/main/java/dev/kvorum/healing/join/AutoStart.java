@@ -144,7 +144,10 @@ public final class AutoStart {
     own.members().forEach(member -> peers.learn(member.peerUrlsOrNone()));
     boolean isRolledBack = false;
     boolean isOwn = !Ownership.isOfOtherMember(config, own.memberId(), own.members());
-    boolean isLeaving = roles.isDemoted() && (own.isVoter() || directory.leavingId().first() == own.memberId());
+    if (!roles.isDemoted() && !own.removedIds().contains(own.memberId())) {
+      directory.leavingId().clear(); // a later command has let it stay
+    }
+    boolean isLeaving = (roles.isDemoted() && own.isVoter()) || directory.leavingId().first() == own.memberId();
     long completeSinceNanos = world.clock().nanos();
     while (true) {
       boolean isCopy = isRolledBack || !(directory.read() instanceof State.Original);

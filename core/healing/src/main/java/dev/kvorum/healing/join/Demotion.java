@@ -62,12 +62,12 @@ public final class Demotion {
     }
   }
 
-  /// On the disk loop.
+  /// On the disk loop. The marker makes the member restart when it learns of its removal.
   private void removeSelf() {
     try {
       new MemberDirectory(local.world().disk(), local.config()).leavingId().write(local.memberId());
       MembershipChange removal = MembershipChange.remove(0, local.memberId());
-      local.loop().execute(() -> actions.changeMembers(removal, actions::abandon, why -> start()));
+      local.loop().execute(() -> actions.changeMembers(removal, () -> {}, why -> start()));
     } catch (IOException e) {
       local.loop().execute(() -> leader.waitBecause(Obstacles.diskFailure(e), this::step));
     }

@@ -7,6 +7,7 @@ import dev.kvorum.api.clusterpb.ClusterCommand.Kind;
 import dev.kvorum.api.clusterpb.CommandRequest;
 import dev.kvorum.api.clusterpb.CommandResponse;
 import dev.kvorum.api.healingpb.Lineage;
+import dev.kvorum.api.healingpb.MemberState;
 import dev.kvorum.api.healingpb.Plan;
 import dev.kvorum.env.Cancellable;
 import dev.kvorum.env.FailureReason;
@@ -36,7 +37,7 @@ public final class CommandService {
   /// In election timeouts: how long a recovery waits for the store, which may have been lost too.
   private static final int STORE_WAIT = 5;
   /// In election timeouts: a plan is overdue when it has not left a [Stage] for so long.
-  private static final int JOIN_WAIT = 30;
+  private static final int OVERDUE_WAIT = 10;
   /// A command that is repeated later than this is a new one, unless its work is not complete.
   private static final long REPEAT_MILLIS = TimeUnit.HOURS.toMillis(1);
   private static final long UPLOAD_IDLE_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -56,7 +57,7 @@ public final class CommandService {
   private @Nullable Stage followed;
   private long followedSinceNanos;
 
-  private record Stage(long planId, boolean hasTakenEffect) {}
+  private record Stage(long planId, boolean hasTakenEffect, List<String> answering) {}
 
   CommandService(World world, Machines machines, @Nullable BackupAccess backup, RootCheck root) {
     this.world = world;
@@ -134,7 +135,8 @@ public final class CommandService {
     rules.requireCurrentRights();
     Plan unfinished = rules.unfinished();
     if (unfinished != null && !isLongComplete(unfinished, rules.survey())) {
-      return withPlan(ProgressRules.running("this " + Lineages.nameOf(command) + " has begun earlier"), unfinished);
+      String note = "this " + Lineages.nameOf(command) + " has begun earlier, and is not carried out a second time";
+      return withPlan(ProgressRules.running(note), unfinished);
     }
     rules.requireFitCluster();
     List<Long> clusterIds = Lineages.clusterIds(rules.survey().lineage());
@@ -259,12 +261,13 @@ public final class CommandService {
 
   private CommandResponse.Builder progress(Plan plan) throws IOException {
     Machines.Replies replies = machines.askKnown(plan);
-    Stage stage = new Stage(Lineages.idOf(plan), replies.resultOf(plan) != null);
+    List<String> answering = replies.states().stream().map(MemberState::getName).toList();
+    Stage stage = new Stage(Lineages.idOf(plan), replies.resultOf(plan) != null, answering);
     if (!stage.equals(followed)) {
       followed = stage;
       followedSinceNanos = world.clock().nanos();
     }
-    boolean isOverdue = world.clock().nanos() - followedSinceNanos >= JOIN_WAIT * config.raft().electionNanos();
+    boolean isOverdue = world.clock().nanos() - followedSinceNanos >= OVERDUE_WAIT * config.raft().electionNanos();
     return new ProgressRules(plan, replies, isOverdue).decide();
   }
 

@@ -93,7 +93,7 @@ record PlanRules(ClusterCommand command, ClusterSurvey survey) {
   }
 
   /// Without those that a member has carried out.
-  private List<Plan> heldPlans() {
+  List<Plan> heldPlans() {
     List<Long> founded = Lineages.clusterIds(survey.lineage());
     return survey.reached().stream()
         .map(MemberState::getPlan)
@@ -121,7 +121,7 @@ record PlanRules(ClusterCommand command, ClusterSurvey survey) {
       requireLostQuorum();
     } else if (own.getPhase() != MemberState.Phase.RUNNING || !survey.isMajority(any -> true)) {
       throw notNow(
-          own.getName() + " is starting, or reaches no majority of the voters"
+          own.getName() + " does not serve, or reaches no majority of the voters"
               + (own.getHasLeader() ? "; try again" : ". If these are lost, run `etcdctl cluster recover` first"));
     } else if (is(Kind.RESTORE) && !machineOf(own, survey.machines()).getIsVoter()) {
       throw notNow(own.getName() + " is a read replica; ask a voter");

@@ -1,13 +1,14 @@
 package dev.kvorum.healing.succession;
 
+import dev.kvorum.api.clusterpb.ClusterCommand;
 import dev.kvorum.api.clusterpb.ClusterCommand.Kind;
 import dev.kvorum.api.clusterpb.PlanSummary;
 import dev.kvorum.api.healingpb.Machine;
 import dev.kvorum.api.healingpb.MemberState;
 import dev.kvorum.api.healingpb.Plan;
+import dev.kvorum.env.ByteSize;
 import dev.kvorum.healing.join.Roles;
 import dev.kvorum.member.bootstrap.BackupAccess;
-import dev.kvorum.state.membership.MemberIds;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
@@ -70,14 +71,23 @@ record PlanText(Plan plan, ClusterSurvey survey, BackupAccess.@Nullable Point ba
   private PlanSummary.Builder founding(PlanSummary.Builder summary) {
     String founder = Lineages.founderName(plan);
     String absent = String.join(", ", names(machine -> !machine.getTakesPart()));
-    if (plan.getResult().getCommand().getKind() == Kind.RESTORE) {
-      summary.setSource(backup == null ? "the snapshot" : backupText(backup))
+    ClusterCommand command = plan.getResult().getCommand();
+    new PlanRules(command, survey).heldPlans().stream()
+        .map(held -> "The unfinished " + Lineages.nameOf(held.getResult().getCommand()) + " is given up.")
+        .distinct()
+        .forEach(summary::addWarnings);
+    if (command.getIgnoresBackup()) {
+      summary.addWarnings("The backup was not read. It may hold later writes.");
+    }
+    if (command.getKind() == Kind.RESTORE) {
+      String snapshot = "a snapshot of " + ByteSize.text(command.getSnapshotBytes());
+      summary.setSource(backup == null ? snapshot : backupText(backup))
           .setLoss(
               "all changes after " + (backup == null ? "the snapshot" : "that moment") + "; the cluster is at revision "
                   + survey.own().getRevision() + " now");
     } else {
       summary.setSource(backup != null && plan.hasBackupEnd() ? backupText(backup) : "the log of " + founder)
-          .setLoss(absent.isEmpty() ? "writes that no sound member holds" : "writes that have reached only " + absent);
+          .setLoss("writes that have reached only " + (absent.isEmpty() ? "members without usable data" : absent));
       if (!absent.isEmpty()) {
         summary.addWarnings(
             "Make sure that these members are down: " + absent + ". A majority that is only cut off goes on serving"
@@ -87,10 +97,8 @@ record PlanText(Plan plan, ClusterSurvey survey, BackupAccess.@Nullable Point ba
     return summary.setRevision("rises to " + plan.getResult().getRevision() + " or more, and all before is compacted")
         .addSteps(founder + " prepares and verifies the data.")
         .addSteps("These members stop serving: " + String.join(", ", names(Machine::getTakesPart)) + ".")
-        .addSteps(
-            founder + " sets its data aside, and serves as cluster " + MemberIds.toHex(plan.getResult().getClusterId())
-                + ".")
-        .addSteps("The other members set their data aside and join it.");
+        .addSteps(founder + " sets its data aside, and serves under a new cluster ID.")
+        .addSteps("Any other member sets its data aside and joins it.");
   }
 
   private String backupText(BackupAccess.Point point) {

@@ -38,8 +38,8 @@ record ProgressRules(Plan plan, Machines.Replies replies, boolean isOverdue) {
     if (founder == null && plan.getFounderUrlsCount() == 0) {
       return running("waiting for the members");
     } else if (founder == null) {
-      String advice = PlanRules.lostFounderAdvice(Lineages.founderName(plan));
-      return running(isOverdue ? "the founder does not answer. " + advice : "");
+      String name = Lineages.founderName(plan);
+      return running("waiting for the founder " + name + (isOverdue ? ". " + PlanRules.lostFounderAdvice(name) : ""));
     } else if (Lineages.idOf(founder.getPlan()) == result.getPlanId()) {
       return running(founder.getActivity().isEmpty() ? "" : founder.getName() + " is " + founder.getActivity());
     }
@@ -65,7 +65,7 @@ record ProgressRules(Plan plan, Machines.Replies replies, boolean isOverdue) {
       String leaderless = "waiting for a leader" + (isOverdue ? ". If members are lost, repeat the command" : "");
       return running(serves ? "the cluster serves; waiting for " + String.join(", ", awaited) : leaderless);
     }
-    String rest = silent.isEmpty() ? "" : ". These members follow when they return: " + String.join(", ", silent);
+    String rest = silent.isEmpty() ? "" : ", except for members that do not answer: " + String.join(", ", silent);
     return CommandResponse.newBuilder()
         .setState(CommandResponse.State.DONE)
         .setProgress("the " + Lineages.nameOf(plan.getResult().getCommand()) + " is complete" + rest);
