@@ -47,9 +47,13 @@ final class PledgeRules {
     return best != null && best.equals(source) ? null : "the logs have changed since the plan; repeat the command";
   }
 
-  /// Whether the answer of the founder shows that it has not founded the successor, and never will.
+  /// Whether the answer of the founder shows that it has not founded the successor, and never will. A founder whose
+  /// data was fenced can have joined the current cluster since.
   static boolean isWithdrawn(Plan plan, MemberState founder) {
-    return (founder.getClusterId() == plan.getFounderClusterId() || founder.getFailedPlanId() == Lineages.idOf(plan))
+    boolean hasOlderData =
+        founder.getClusterId() == plan.getFounderClusterId()
+            || plan.getResult().getAncestorIdsList().contains(founder.getClusterId());
+    return (hasOlderData || founder.getFailedPlanId() == Lineages.idOf(plan))
         && Lineages.idOf(founder.getPlan()) != Lineages.idOf(plan)
         && !Lineages.clusterIds(founder.getLineage()).contains(plan.getResult().getClusterId());
   }

@@ -43,8 +43,10 @@ class PledgeRulesTest {
   }
 
   @Test
-  void aPlanIsWithdrawnOnlyByAFounderWithItsOldDataAndWithoutThePlan() {
+  void aPlanIsWithdrawnOnlyByAFounderWithOlderDataAndWithoutThePlan() {
     assertThat(PledgeRules.isWithdrawn(plan, running(1, 5, 5).build())).isTrue();
+    Plan ofFencedFounder = plan.toBuilder().setFounderClusterId(CLUSTER - 1).build();
+    assertThat(PledgeRules.isWithdrawn(ofFencedFounder, running(1, 5, 5).build())).isTrue();
     assertThat(List.of(pledged(1), joined(1, 1), running(1, 5, 5).setLineage(plan.getResult()), empty(1)))
         .noneMatch(founder -> PledgeRules.isWithdrawn(plan, founder.build()));
   }

@@ -115,15 +115,21 @@ final class SuccessorJudge {
   }
 
   private void checkOthers(Plan plan) {
-    for (long otherId : clusterIds) {
-      Plan other = plans.get(otherId);
-      if (other == null || descends(plan, other) || descends(other, plan)) {
-        continue;
-      }
-      hasUnrelatedClusters = true;
-      if (!Collections.disjoint(participants(plan), participants(other))) {
+    List<Plan> unrelated =
+        clusterIds.stream()
+            .filter(plans::containsKey)
+            .map(plans::get)
+            .filter(other -> !descends(plan, other) && !descends(other, plan))
+            .toList();
+    hasUnrelatedClusters |= !unrelated.isEmpty();
+    for (Plan other : unrelated) {
+      // A pledged member that meets an unrelated successor joins it, and can then take part in its successors.
+      boolean isFirst = unrelated.stream().noneMatch(earlier -> descends(other, earlier));
+      if (isFirst && !Collections.disjoint(participants(plan), participants(other))) {
         cluster.found(
-            ONE_SUCCESSOR, "%x and %x have a common member".formatted(plan.getResult().getClusterId(), otherId));
+            ONE_SUCCESSOR,
+            "%x and %x have a common member"
+                .formatted(plan.getResult().getClusterId(), other.getResult().getClusterId()));
       }
     }
   }
