@@ -45,6 +45,10 @@ type cluster struct {
 
 // start starts three voters and some read replicas.
 func start(t *testing.T, replicas int, flags ...string) *cluster {
+	return startWithVoters(t, 3, replicas, flags...)
+}
+
+func startWithVoters(t *testing.T, voters, replicas int, flags ...string) *cluster {
 	harness.LongTier(t)
 	if harness.SubjectIsReal() {
 		t.Skip("etcd has no cluster commands")
@@ -57,7 +61,7 @@ func start(t *testing.T, replicas int, flags ...string) *cluster {
 	harness.Must(t, err)
 	c.web = &http.Client{Transport: &http.Transport{TLSClientConfig: config}, Timeout: 10 * time.Second}
 	c.writeBackupKey()
-	for i := range 3 {
+	for i := range voters {
 		c.a = append(c.a, harness.NewMember(t, fmt.Sprint("a", i+1), harness.Subject()))
 	}
 	for i := range replicas {

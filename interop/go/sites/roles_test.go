@@ -70,3 +70,16 @@ func TestARepeatedSwitchoverDoesNotSwitchBack(t *testing.T) {
 	c.mustNotChange(repeat)
 	c.mustHave(c.all, "key", "1")
 }
+
+// The last voter of a site can apply its own removal before the answer to its request arrives.
+func TestOneVoterAndOneReplicaSwitchBackAndForth(t *testing.T) {
+	c := startWithVoters(t, 1, 1, allowed)
+	c.put(c.a, "key", "1")
+	for range 2 {
+		c.carryOut("switchover")
+		c.awaitRoles(c.b, c.a)
+		c.carryOut("switchover")
+		c.awaitRoles(c.a, c.b)
+	}
+	c.mustHave(c.all, "key", "1")
+}

@@ -18,7 +18,6 @@ import dev.kvorum.env.GoQuote;
 import dev.kvorum.member.bootstrap.BackupAccess;
 import dev.kvorum.member.bootstrap.MemberDirectory;
 import dev.kvorum.member.config.MemberConfig;
-import dev.kvorum.raft.tracker.Progress;
 import dev.kvorum.state.ApplyOutcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
