@@ -46,7 +46,7 @@ public final class OperatorRun {
   /// Of the keys that are written once, and never deleted.
   static final String KEY_PREFIX = "once/";
 
-  private static final String PROGRESS = "one cluster after a command";
+  private static final String PROGRESS_JUDGE = "one cluster after a command";
   private static final long SECOND = 1_000_000_000L;
   private static final long CALM_NANOS = 300 * SECOND;
   /// A switchover removes members that have sound data, and promotes replicas.
@@ -54,7 +54,8 @@ public final class OperatorRun {
       Set.of("no false alarm", "one at a time", "a replica never votes");
   private static final Set<String> OF_SEVERAL_HISTORIES =
       Set.of(
-          PROGRESS, SuccessorJudge.ONE_SUCCESSOR, SuccessorJudge.DATA, "starts", "stops", "runs", "nothing throws");
+          PROGRESS_JUDGE, SuccessorJudge.ONE_SUCCESSOR_JUDGE, SuccessorJudge.DATA_JUDGE, "starts", "stops", "runs",
+          "nothing throws");
 
   private final Cluster cluster;
   private final Scheduler scheduler;
@@ -151,7 +152,7 @@ public final class OperatorRun {
       boolean isAlone = operate(() -> command, new byte[0]);
       calm("a switchover does not end", isAlone ? command : null);
       if (isNew && isAlone && !Collections.disjoint(voters, voters()) && cluster.finding() == null) {
-        cluster.found(PROGRESS, "the same command, repeated, has not exchanged the roles once:" + describe());
+        cluster.found(PROGRESS_JUDGE, "the same command, repeated, has not exchanged the roles once:" + describe());
       }
     }
     await("the clients do not end", () -> clients.stream().allMatch(KvClient::isDone));
@@ -346,7 +347,7 @@ public final class OperatorRun {
       cluster.nodes().forEach(node -> node.startAfter(0));
       pass(SECOND / 2);
       if (scheduler.now() > deadline) {
-        cluster.found(PROGRESS, failure + ":" + describe());
+        cluster.found(PROGRESS_JUDGE, failure + ":" + describe());
       }
     }
   }

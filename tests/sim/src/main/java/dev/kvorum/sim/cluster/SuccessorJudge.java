@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Judges each successor when its founder starts. The other members still have their old data then.
 final class SuccessorJudge {
-  static final String ONE_SUCCESSOR = "one successor";
-  static final String DATA = "a successor has the right data";
+  static final String ONE_SUCCESSOR_JUDGE = "one successor";
+  static final String DATA_JUDGE = "a successor has the right data";
 
   private final Cluster cluster;
   /// By the ID of the cluster that they would found.
@@ -127,7 +127,7 @@ final class SuccessorJudge {
       boolean isFirst = unrelated.stream().noneMatch(earlier -> descends(other, earlier));
       if (isFirst && !Collections.disjoint(participants(plan), participants(other))) {
         cluster.found(
-            ONE_SUCCESSOR,
+            ONE_SUCCESSOR_JUDGE,
             "%x and %x have a common member"
                 .formatted(plan.getResult().getClusterId(), other.getResult().getClusterId()));
       }
@@ -149,7 +149,7 @@ final class SuccessorJudge {
     Set<Bytes> held = command.getKind() == Kind.RECOVER ? heldBySurvivors(founder, plan) : Set.of();
     Set<Bytes> saved = keysBySnapshot.get(command.getSnapshotSha256());
     if (saved != null && !saved.equals(successor.keys())) {
-      cluster.found(DATA, "the keys are not those of the snapshot");
+      cluster.found(DATA_JUDGE, "the keys are not those of the snapshot");
     }
     acknowledged.forEach(
         (key, write) -> {
@@ -157,12 +157,12 @@ final class SuccessorJudge {
           boolean isEarlier = write.revision() <= command.getRevision();
           boolean isThere = successor.keys().contains(key);
           if (held.contains(key) && !isThere) {
-            cluster.found(DATA, "the recovery has lost " + key.toUtf8() + ", which a survivor holds");
+            cluster.found(DATA_JUDGE, "the recovery has lost " + key.toUtf8() + ", which a survivor holds");
           } else if (command.getRevision() != 0 && isOfHistory && isThere != isEarlier) {
-            cluster.found(DATA, key.toUtf8() + " of " + write + " is wrong at revision " + command.getRevision());
+            cluster.found(DATA_JUDGE, key.toUtf8() + " of " + write + " is wrong at " + command.getRevision());
           } else if (plan.getResult().getAncestorIdsList().contains(write.clusterId())
               && write.revision() >= successor.revision()) {
-            cluster.found(DATA, "revision " + successor.revision() + " is not above that of " + write);
+            cluster.found(DATA_JUDGE, "revision " + successor.revision() + " is not above that of " + write);
           }
         });
   }
