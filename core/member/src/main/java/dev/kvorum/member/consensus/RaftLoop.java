@@ -71,7 +71,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final Lifecycle lifecycle;
   private final RaftTap tap;
   private final SnapshotSender snapshots;
-  private final SnapshotReceivers receivers;
+  private final LaggingFollowers lagging;
   private final Heartbeats heartbeats;
   private final ConfChangeFence fence;
   private final OwnRemoval ownRemoval;
@@ -186,8 +186,8 @@ public final class RaftLoop implements ApplyLoop.Source {
             .loops()
             .loop("raft", OFFERED_MAX, this::afterBatch, failure -> halt.because("raft loop", failure));
     this.transfers = new LeaderTransfers(node, config, world.clock(), loop, leadershipLog);
-    this.receivers = new SnapshotReceivers(node, logLoop, loop, world.loops().workers(), config.raft().tickNanos());
-    node.useCompactedLog(receivers);
+    this.lagging = new LaggingFollowers(node, logLoop, loop, world.loops().workers(), config.raft().tickNanos());
+    node.useCompactedLog(lagging);
     this.backlog = new WriteBacklog(node, context.memory(), stateMemory);
     this.fastElection = new FastElection(node, config, loop, links, peers, stalls);
     this.plannedStop = new PlannedStop(node, config, world.clock(), loop, links, transfers, leadershipLog);
@@ -328,11 +328,13 @@ public final class RaftLoop implements ApplyLoop.Source {
         });
   }
 
-  /// Drops log entries up to `index` from memory: who needs them is sent the state instead, which has come to `applied`.
+  /// Drops log entries up to `index` from memory. A follower that needs them gets them from the WAL, or a snapshot
+  /// of the state, which has come to `applied`.
   public void compactLog(long index, long applied, ConfState confState) {
     loop.execute(
         () -> {
           if (index >= log.firstIndex() && applied > log.snapshot().index() && applied <= log.lastIndex()) {
+            lagging.beforeCompaction(log.firstIndex(), index, applied - config.log().catchupEntries());
             log.createSnapshot(applied, confState, Bytes.EMPTY);
             log.compact(index);
           }
@@ -418,9 +420,9 @@ public final class RaftLoop implements ApplyLoop.Source {
     return heartbeats.answeredNanos();
   }
 
-  /// The entries that follow a snapshot count too, while they come from the WAL. On this loop.
+  /// Entries that come from the WAL count too. On this loop.
   public boolean isSendingSnapshot() {
-    return receivers.isAnyCatchingUp()
+    return lagging.isAnyCatchingUp()
         || node.status().progress().values().stream().anyMatch(member -> member.state() == ProgressState.SNAPSHOT);
   }
 
@@ -486,7 +488,7 @@ public final class RaftLoop implements ApplyLoop.Source {
         () -> {
           tick();
           plannedStop.tick();
-          receivers.tick(log.firstIndex());
+          lagging.tick(log.firstIndex());
           availability.tick(observe());
           reads.tick(stalls);
           writes.tick(voters, applyLoop.appliedTerm());
@@ -610,7 +612,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     switch (message) {
       case Message.StorageApply apply -> applyLoop.apply(apply, appends.committed(apply.entries()), this);
       case Message.InstallSnapshot snapshot -> {
-        receivers.add(snapshot.to());
+        lagging.getsSnapshot(snapshot.to());
         snapshots.send(snapshot, () -> snapshotSent(snapshot.to(), false));
       }
       default -> send(message);

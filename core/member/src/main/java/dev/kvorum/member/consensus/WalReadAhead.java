@@ -52,7 +52,7 @@ final class WalReadAhead {
       LOG.atInfo()
           .addKeyValue("remote-peer-id", MemberIds.toHex(member))
           .addKeyValue("entries", high - low)
-          .log("sending the entries after a snapshot from the WAL");
+          .log("sending entries from the WAL to a member that is behind");
     }
     if (!isReading) {
       batch = List.of();
@@ -75,7 +75,7 @@ final class WalReadAhead {
       LOG.atWarn()
           .addKeyValue("remote-peer-id", MemberIds.toHex(member))
           .addKeyValue("error", e.toString())
-          .log("failed to read the entries after a snapshot from the WAL; the member needs another snapshot");
+          .log("failed to read entries from the WAL for a member that is behind; it needs a snapshot");
     } finally {
       List<Entry> result = entries;
       loop.execute(() -> finish(result));

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
 
 /// Limits the applied entries that Raft keeps in memory for slow followers, by count and by bytes. A follower that
-/// needs older entries gets a snapshot. Owned by the apply loop.
+/// needs older entries gets them from the WAL, or gets a snapshot. Owned by the apply loop.
 final class LogRetention {
   /// The byte limit is tracked in this many parts.
   private static final int PARTS = 16;
