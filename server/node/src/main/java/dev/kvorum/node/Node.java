@@ -45,6 +45,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +101,7 @@ public final class Node implements AutoCloseable {
   /// @throws IOException with etcd's text, if the settings or the data cannot be used
   public static Node start(NodeSettings settings, NodeEnvironment environment, FirstStart firstStart)
       throws IOException {
-    return launch(settings, environment, Startup.of(firstStart), null);
+    return launch(settings, environment, event -> {}, (context, target) -> new Entry(Startup.of(firstStart), null));
   }
 
   /// The same for a member with peers, which it asks whether a `--force-new-cluster` is left over.
@@ -108,7 +109,7 @@ public final class Node implements AutoCloseable {
       NodeSettings settings, NodeEnvironment environment, FirstStart firstStart, StartupLinks links)
       throws IOException {
     Startup startup = ForcedStart.around(links, force -> Startup.of(firstStart, force));
-    return launch(settings, environment, startup, null);
+    return launch(settings, environment, event -> {}, (context, target) -> new Entry(startup, null));
   }
 
   /// What a member needs that finds its own way into its cluster.
@@ -121,12 +122,17 @@ public final class Node implements AutoCloseable {
 
   /// The same for such a member. Blocks until it has a place in its cluster.
   public static Node start(NodeSettings settings, NodeEnvironment environment, AutoJoin auto) throws IOException {
-    return launch(settings, environment, null, auto);
+    return launch(settings, environment, auto.onHealing(), (context, target) -> join(settings, auto, context, target));
   }
 
-  /// @param plain null if there is `auto`
+  /// How the member enters its cluster.
+  ///
+  /// @param succession null unless the member finds its own way
+  private record Entry(Startup startup, @Nullable Succession succession) {}
+
   private static Node launch(
-      NodeSettings settings, NodeEnvironment environment, @Nullable Startup plain, @Nullable AutoJoin auto)
+      NodeSettings settings, NodeEnvironment environment, Consumer<HealingEvent> onHealing,
+      BiFunction<MemberContext, @Nullable BackupTarget, Entry> entries)
       throws IOException {
     World world = environment.world();
     AuditLog audit = null;
@@ -137,22 +143,18 @@ public final class Node implements AutoCloseable {
       AuditListener listener = audit == null ? AuditListener.NONE : audit;
       HealingReports reports = new HealingReports(world, settings.member(), environment.metrics().registry(), audit);
       MemberObserver observer =
-          new MemberObserver(
-              environment.metrics(), environment.onHalt(), auto == null ? reports : reports.andThen(auto.onHealing()));
+          new MemberObserver(environment.metrics(), environment.onHalt(), reports.andThen(onHealing));
       MemberContext context =
           new MemberContext(
               world, environment.memory(), environment.links(), credentials(settings.auth(), environment), observer,
               observer, RaftTap.NONE, listener);
       BackupTarget target = settings.backup() == null ? null : settings.backup().open();
-      succession = auto == null ? null : succession(context, settings.member(), target, auto);
-      Startup startup =
-          auto == null || succession == null
-              ? Objects.requireNonNull(plain)
-              : AutoStart.through(auto.links(), restoreSource(settings, world, target), succession);
+      Entry entry = entries.apply(context, target);
+      succession = entry.succession();
       Extension.Factory extensions = extensions(target, succession, settings.quotas(), environment);
       member =
           DataDirectoryLock.whenFree(
-              world.disk(), settings, () -> Member.start(context, settings.member(), startup, extensions));
+              world.disk(), settings, () -> Member.start(context, settings.member(), entry.startup(), extensions));
       CallHandler commands = new ClusterCommandCalls(succession == null ? null : succession.commands(), listener);
       return new Node(settings, environment, audit, observer, member, commands);
     } catch (IOException | RuntimeException e) {
@@ -164,14 +166,18 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  private static Succession succession(
-      MemberContext context, MemberConfig config, @Nullable BackupTarget target, AutoJoin auto) {
+  private static Entry join(
+      NodeSettings settings, AutoJoin auto, MemberContext context, @Nullable BackupTarget target) {
+    MemberConfig config = settings.member();
     BackupAccess backup =
         target == null ? null : new StoreReader(context.world().disk(), config, target, Thread::startVirtualThread);
     Consumer<@Nullable CommandService> onLeaderless =
         service ->
             auto.onLeaderless().accept(service == null ? null : new ClusterCommandCalls(service, context.audit()));
-    return new Succession(context.world(), config, auto.links(), backup, context.credentials(), onLeaderless);
+    Succession succession =
+        new Succession(context.world(), config, auto.links(), backup, context.credentials(), onLeaderless);
+    RestoreSource restore = restoreSource(settings, context.world(), target);
+    return new Entry(AutoStart.through(auto.links(), restore, succession), succession);
   }
 
   /// The downloads of a restore wait for the store, so they do not run on the member's workers.

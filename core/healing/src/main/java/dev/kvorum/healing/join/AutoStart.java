@@ -128,22 +128,23 @@ public final class AutoStart {
 
   /// Follows the [StartRules]. Blocks while it is unsafe to go on.
   ///
+  /// @param actual with the role that the member has, which a demoted voter keeps until it has left
   /// @throws DamagedDataException if the directory is outdated
-  private Startup.Check check(OwnLog own, MemberConfig config) throws IOException {
+  private Startup.Check check(OwnLog own, MemberConfig actual) throws IOException {
     if (roles.isReplaced(own.clusterId())) {
       throw new ObsoleteDataException(
           OldData.SUPERSEDED,
           "cluster " + MemberIds.toHex(roles.lineage().getClusterId()) + " has replaced cluster "
               + MemberIds.toHex(own.clusterId()));
-    } else if (config.cluster().isReadReplica() && own.isVoter()) {
+    } else if (actual.cluster().isReadReplica() && own.isVoter()) {
       throw new StartupException(
-          "--read-replica contradicts the data directory " + config.dataDir() + ", which belongs to a voter. Start"
+          "--read-replica contradicts the data directory " + actual.dataDir() + ", which belongs to a voter. Start"
               + " without the flag. If the other voters have a quorum, you can instead remove this member with"
               + " `etcdctl member remove` and empty the directory");
     }
     own.members().forEach(member -> peers.learn(member.peerUrlsOrNone()));
     boolean isRolledBack = false;
-    boolean isOwn = !Ownership.isOfOtherMember(config, own.memberId(), own.members());
+    boolean isOwn = !Ownership.isOfOtherMember(actual, own.memberId(), own.members());
     if (!roles.isDemoted() && !own.removedIds().contains(own.memberId())) {
       directory.leavingId().clear(); // a later command has let it stay
     }
@@ -152,25 +153,25 @@ public final class AutoStart {
     while (true) {
       boolean isCopy = isRolledBack || !(directory.read() instanceof State.Original);
       MemberStatus.Builder status =
-          Statuses.of(config, MemberStatus.Phase.CHECKING).setClusterId(own.clusterId()).setMemberId(own.memberId());
+          Statuses.of(actual, MemberStatus.Phase.CHECKING).setClusterId(own.clusterId()).setMemberId(own.memberId());
       own.members().forEach(member -> status.addAllStoredPeerUrls(member.peerUrlsOrNone()));
       peers.announce(isOwn ? status.setIsCopy(isCopy).setLog(own.outline()) : status);
       Answers answers =
           peers.askAll(
               other -> StartRules.isLeaderOf(own.clusterId(), other),
-              other -> StartRules.isOutsider(config, own, other));
+              other -> StartRules.isOutsider(actual, own, other));
       if (isLeaving && answers.statuses().anyMatch(other -> letsLeave(own, other))) {
         mayLeave = false;
         directory.leavingId().write(own.memberId());
         throw new ObsoleteDataException(OldData.DEMOTED, "an operator has made this voter a read replica");
       }
       isRolledBack |= own.isRolledBack(answers);
-      if (!StartRules.haveAllToldTheirLogs(config, own, answers)) {
+      if (!StartRules.haveAllToldTheirLogs(actual, own, answers)) {
         completeSinceNanos = world.clock().nanos();
       }
       long completeNanos = world.clock().nanos() - completeSinceNanos;
       StartRules rules =
-          new StartRules(config, own, isCopy || isRolledBack, answers, peers.waitedNanos(), completeNanos);
+          new StartRules(actual, own, isCopy || isRolledBack, answers, peers.waitedNanos(), completeNanos);
       switch (rules.decide()) {
         case Decision.Start(Startup.Check check) -> {
           return check;

@@ -109,8 +109,7 @@ final class Candidate {
     restoreObstacle = null;
     Answers answers = peers.askAll(other -> false, other -> false);
     // A candidate holds no lock. An operator or another process may have put good data in its place.
-    State state = directory.read();
-    if (state instanceof State.Empty == hasData() || state instanceof State.Damaged != (oldData == OldData.DAMAGED)) {
+    if (!isUnchanged(directory.read())) {
       throw new StartupException("the data directory has changed while the member waited; start the member again");
     }
     knowsOfData |= peers.knowsUnlistedMember();
@@ -122,6 +121,14 @@ final class Candidate {
       emptySinceNanos = world.clock().nanos();
     }
     return new EntryRules(config, id, ownClusterId, allowed, answers, world.clock().nanos() - emptySinceNanos);
+  }
+
+  private boolean isUnchanged(State state) {
+    return switch (oldData) {
+      case NONE -> state instanceof State.Empty;
+      case DAMAGED -> state instanceof State.Damaged;
+      case SUPERSEDED, DEMOTED -> !(state instanceof State.Empty || state instanceof State.Damaged);
+    };
   }
 
   private MayFound mayFound() {
