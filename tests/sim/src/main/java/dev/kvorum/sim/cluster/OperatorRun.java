@@ -190,12 +190,15 @@ public final class OperatorRun {
       pass(random.nextLong(SECOND << random.nextInt(2)));
     }
     int kind = random.nextInt(mayWipe ? 4 : 3);
-    cluster.count("fault: majority " + List.of("down", "down", "cut off", "wiped").get(kind));
+    cluster.count("fault: majority " + List.of("down", "down after a power failure", "cut off", "wiped").get(kind));
     switch (kind) {
       case 2 -> cutOff.addAll(gone);
       case 3 -> gone.forEach(node -> new Volume(cluster, node).wipe());
       default -> {
         lost.addAll(gone);
+        if (kind == 1) {
+          losePowerAfterAWrite();
+        }
         gone.forEach(Node::kill);
       }
     }
@@ -203,6 +206,13 @@ public final class OperatorRun {
     ClusterCommand command = ClusterCommand.newBuilder().setKind(Kind.RECOVER).build();
     operate(() -> command.toBuilder().setIgnoresBackup(random.nextInt(4) == 0).build(), new byte[0]);
     calm("the cluster does not settle after a recovery", kind == 3 ? command : null);
+  }
+
+  /// The survivors then hold an acknowledged write, but have not synced that it is committed.
+  private void losePowerAfterAWrite() {
+    int before = judge.writes().size();
+    scheduler.runUntil(() -> judge.writes().size() > before, scheduler.now() + 2 * SECOND);
+    cluster.nodes().forEach(node -> node.losePower(Survival.NOTHING));
   }
 
   /// Runs one or two operators among faults.
