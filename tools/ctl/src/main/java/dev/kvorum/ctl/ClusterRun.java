@@ -132,6 +132,9 @@ final class ClusterRun {
           long state = response.number(Pb.CommandResponse.STATE);
           offset = state == Pb.CommandResponse.State.NEEDS_DATA ? response.number(Pb.CommandResponse.OFFSET) : -1;
           hasBegun |= offset < 0;
+          if (state == Pb.CommandResponse.State.BEGUN) {
+            show("the members have begun the work, and Ctrl-C does not end it");
+          }
           show(response.text(Pb.CommandResponse.PROGRESS));
           if (isReported) {
             return;

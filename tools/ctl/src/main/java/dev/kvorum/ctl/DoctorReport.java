@@ -25,6 +25,9 @@ record DoctorReport(
     List<String> beforeMoveBack) {
   static final String METHOD = "inspectpb.Diagnosis/Report";
 
+  private static final String UNFINISHED =
+      "A restore or a recovery may be waiting for its founder. The command then says what to do, and changes nothing.";
+
   /// In a partition, the report of the member that reaches the most voters counts. Among equal ones, a report with
   /// links is better than that of an older Kvorum.
   static Message best(EndpointAnswers reports) throws ToolException, WireFormatException {
@@ -97,9 +100,9 @@ record DoctorReport(
             Problem.NO_QUORUM, true, 0,
             "No leader has been found since the start at " + String.join(", ", refusals.waiting())
                 + ". All reads and writes fail there.",
-            "Start the stopped members on their data, or repair the network. If no majority of the voters can be"
-                + " started, keep all data directories, and run `etcdctl cluster recover`. The command prints its plan"
-                + " and what may be lost, and changes nothing.",
+            UNFINISHED + " Otherwise start the stopped members on their data, or repair the network. If no majority of"
+                + " the voters can be started, keep all data directories, and add --yes to carry out the plan that the"
+                + " command prints.",
             new Step(Step.AS_LISTED, String.join(",", refusals.failed().keySet()), "cluster recover"));
     return only(finding, refusals.waiting(), refusals, "A member tells nothing before it has had a leader.");
   }
@@ -133,8 +136,14 @@ record DoctorReport(
     List<Finding> found = new ArrayList<>();
     for (Map.Entry<String, CallException> failure : endpoints.down().entrySet()) {
       String endpoint = failure.getKey();
-      boolean isExplained = leaderId == 0 && endpoints.waiting().contains(endpoint);
-      if (!isExplained && members.stream().noneMatch(member -> !member.isReachable() && advertises(member, endpoint))) {
+      if (endpoints.waiting().contains(endpoint)) {
+        found.add(
+            new Finding(
+                Problem.ENDPOINT_DOWN, false, 0,
+                "The member at " + endpoint + " runs, but has found no leader since its start.",
+                UNFINISHED + " Otherwise check the peer network, and read the member's log.",
+                new Step(Step.AS_LISTED, endpoint, "cluster recover")));
+      } else if (members.stream().noneMatch(member -> !member.isReachable() && advertises(member, endpoint))) {
         found.add(
             new Finding(
                 Problem.ENDPOINT_DOWN, false, 0,

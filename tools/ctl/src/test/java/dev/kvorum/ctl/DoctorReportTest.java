@@ -63,4 +63,16 @@ class DoctorReportTest {
         .isEqualTo("ETCDCTL_ENDPOINTS=a:1,b:1 etcdctl cluster recover");
     assertThat(waiting.endpointFindings()).singleElement().matches(finding -> finding.message().contains("a:1"));
   }
+
+  @Test
+  void aMemberThatWaitsBesideALeaderMayBePledged() {
+    CallException noLeader = new CallException(GrpcCode.UNAVAILABLE, EtcdError.NO_LEADER.message(), false);
+    DoctorReport beside =
+        new DoctorReport(
+            1, List.of(), 2, 0, List.of(), List.of(), 0, new EndpointAnswers(Map.of(), Map.of("b:1", noLeader)),
+            DoctorPlacement.NONE, List.of());
+
+    assertThat(beside.endpointFindings()).singleElement()
+        .matches(finding -> finding.message().contains("b:1 runs") && finding.advice().contains("its founder"));
+  }
 }

@@ -45,7 +45,7 @@ record Answers(List<Answer> others, @Nullable MemberStatus atOwnUrl) {
             : "is a read replica with data of cluster " + MemberIds.toHex(status.getClusterId());
       }
       return switch (status.getPhase()) {
-        case CANDIDATE -> status.getIsDamaged() ? "is damaged" : "has no data";
+        case CANDIDATE -> status.getIsDamaged() ? "has damaged or replaced data" : "has no data";
         case CHECKING, RUNNING -> "belongs to cluster " + MemberIds.toHex(status.getClusterId());
         case OPENING, UNRECOGNIZED -> "is starting";
       };

@@ -135,8 +135,7 @@ public final class CommandService {
     rules.requireCurrentRights();
     Plan unfinished = rules.unfinished();
     if (unfinished != null && !isLongComplete(unfinished, rules.survey())) {
-      String note = "this " + Lineages.nameOf(command) + " has begun earlier, and is not carried out a second time";
-      return withPlan(ProgressRules.running(note), unfinished);
+      return withPlan(ProgressRules.running(PlanText.ofRepetition(unfinished, rules.survey())), unfinished);
     }
     rules.requireFitCluster();
     List<Long> clusterIds = Lineages.clusterIds(rules.survey().lineage());

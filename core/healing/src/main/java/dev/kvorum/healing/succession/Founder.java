@@ -117,7 +117,8 @@ record Founder(
         haveAllPledged &= state != null && state.getPhase() == MemberState.Phase.PLEDGED;
       }
       if (haveAllPledged) {
-        return PledgeRules.objection(plan, replies);
+        boolean isRecovery = plan.getResult().getCommand().getKind() == Kind.RECOVER;
+        return PledgeRules.objection(plan, replies, isRecovery ? machines.askAbsent(plan).states() : List.of());
       }
       machines.links().pause(config.raft().tickNanos());
     }

@@ -115,6 +115,16 @@ record Machines(StartupLinks links, MemberConfig config, OwnState own, Runnable 
     return askAll(addressesOf(plan.getResult()), query);
   }
 
+  /// Asks the members that have not answered when the plan was made.
+  Replies askAbsent(Plan plan) throws InterruptedIOException {
+    List<List<String>> addresses =
+        plan.getResult().getMachinesList().stream()
+            .filter(machine -> !machine.getTakesPart())
+            .map(machine -> List.copyOf(machine.getPeerUrlsList()))
+            .toList();
+    return askAll(addresses, query());
+  }
+
   /// For a plan from a client: asks only those participants that this member knows of.
   Replies askKnown(Plan plan) throws InterruptedIOException {
     MemberState state = own.now().build();

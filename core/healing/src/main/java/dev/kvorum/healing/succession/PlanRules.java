@@ -88,8 +88,9 @@ record PlanRules(ClusterCommand command, ClusterSurvey survey) {
   }
 
   static String lostFounderAdvice(String founder) {
-    return "Start " + founder + " on its data. If that is lost for good, run `etcdctl cluster recover --founder-lost`,"
-        + " or `restore --founder-lost` if the cluster still has a leader";
+    return "Start " + founder + " on its data to let the work go on. If the cluster has a leader and is to keep its"
+        + " present data, start it on an empty directory instead. If it is lost for good, run `etcdctl cluster recover"
+        + " --founder-lost`, or `restore --founder-lost` if the cluster has a leader";
   }
 
   /// Without those that a member has carried out.
@@ -154,9 +155,15 @@ record PlanRules(ClusterCommand command, ClusterSurvey survey) {
     if (mayElect()) {
       throw refusal("a majority of the voters runs, and can elect a leader. `etcdctl doctor` may show why it does not");
     } else if (!hasCurrentData() && !command.getIsFounderLost()) {
+      List<String> silent =
+          Lineages.participants(survey.lineage()).stream()
+              .filter(machine -> survey.at(machine.getPeerUrlsList()) == null)
+              .map(Machine::getName)
+              .toList();
       throw refusal(
-          "an earlier command has founded a successor, and no member with its data answers. "
-              + lostFounderAdvice("its founder"));
+          "an earlier command has founded a successor, and no member with its data answers. Start "
+              + (silent.isEmpty() ? "its founder" : String.join(", ", silent)) + " with that data. If it is lost for"
+              + " good, run `etcdctl cluster recover --founder-lost`");
     }
   }
 

@@ -10,6 +10,7 @@ import dev.kvorum.env.ByteSize;
 import dev.kvorum.healing.join.Roles;
 import dev.kvorum.member.bootstrap.BackupAccess;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -31,9 +32,22 @@ record PlanText(Plan plan, ClusterSurvey survey, BackupAccess.@Nullable Point ba
       }
     }
     if (voters().size() % 2 == 0) {
-      summary.addWarnings("The cluster has " + voters().size() + " voters afterwards. An odd number is better.");
+      summary.addWarnings("Afterwards " + voters().size() + " voters run. An odd number is better.");
+    } else if (voters().size() == 1 && summary.getMembersCount() > 1) {
+      summary.addWarnings("Afterwards only one voter runs, and its failure stops the cluster.");
     }
     return plan.getResult().getCommand().getKind() == Kind.SWITCHOVER ? switchover(summary) : founding(summary);
+  }
+
+  /// What the operator is told who repeats the command of an unfinished plan.
+  static String ofRepetition(Plan plan, ClusterSurvey survey) {
+    Instant planned = Instant.ofEpochMilli(plan.getResult().getPlannedAtMillis()).truncatedTo(ChronoUnit.SECONDS);
+    boolean lacksFounder = plan.getFounderUrlsCount() > 0 && survey.at(plan.getFounderUrlsList()) == null;
+    return "this " + Lineages.nameOf(plan.getResult().getCommand()) + " has begun earlier, by the plan of " + planned
+        + ", and is not carried out a second time. "
+        + (lacksFounder
+            ? "Its founder does not answer. " + PlanRules.lostFounderAdvice(Lineages.founderName(plan))
+            : "Once --yes has shown its end, the same command begins a new one");
   }
 
   private static String roleOf(Machine machine) {

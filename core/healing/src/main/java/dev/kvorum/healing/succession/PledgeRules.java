@@ -26,12 +26,18 @@ final class PledgeRules {
       return member.getName() + " has changed since the plan was made; repeat the command";
     }
     boolean isNeedless = plan.getResult().getCommand().getKind() == Kind.RECOVER && member.getHasLeader();
-    return isNeedless ? member.getName() + " has a leader again, so the cluster needs no recovery" : null;
+    return isNeedless ? hasLeaderAgain(member) : null;
+  }
+
+  private static String hasLeaderAgain(MemberState member) {
+    return member.getName() + " has a leader again, so the cluster needs no recovery";
   }
 
   /// Why the founder must not go on although all have pledged, or null. The logs can have grown since the plan,
   /// and a member that the plan does not list could not be fenced.
-  static @Nullable String objection(Plan plan, Machines.Replies pledged) {
+  ///
+  /// @param returned the members that a recovery takes for lost, and that answer now. They may have served since
+  static @Nullable String objection(Plan plan, Machines.Replies pledged, List<MemberState> returned) {
     boolean hasNewMember =
         pledged.states().stream()
             .flatMap(state -> state.getMembersList().stream())
@@ -42,7 +48,13 @@ final class PledgeRules {
       return null;
     }
     MemberState source = plan.hasBackupEnd() ? plan.getBackupEnd() : pledged.at(plan.getFounderUrlsList());
-    List<MemberState> sources = Stream.concat(Stream.ofNullable(source), pledged.states().stream()).toList();
+    for (MemberState member : returned) {
+      if (member.getHasLeader() && source != null && member.getClusterId() == source.getClusterId()) {
+        return hasLeaderAgain(member);
+      }
+    }
+    List<MemberState> sources =
+        Stream.of(Stream.ofNullable(source), pledged.states().stream(), returned.stream()).flatMap(s -> s).toList();
     MemberState best = ClusterSurvey.bestData(sources, plan.getResult().getAncestorIdsList());
     return best != null && best.equals(source) ? null : "the logs have changed since the plan; repeat the command";
   }

@@ -58,17 +58,24 @@ record ProgressRules(Plan plan, Machines.Replies replies, boolean isOverdue) {
         awaited.add(machine.getName() + (why.isEmpty() ? "" : " (" + why + ")"));
       }
     }
-    boolean serves =
+    MemberState serving =
         replies.states().stream()
-            .anyMatch(s -> s.getClusterId() == plan.getResult().getClusterId() && s.getIsReady() && s.getHasLeader());
-    if (!serves || !awaited.isEmpty()) {
-      String leaderless = "waiting for a leader" + (isOverdue ? ". If members are lost, repeat the command" : "");
-      return running(serves ? "the cluster serves; waiting for " + String.join(", ", awaited) : leaderless);
+            .filter(s -> s.getClusterId() == plan.getResult().getClusterId() && s.getIsReady() && s.getHasLeader())
+            .findFirst()
+            .orElse(null);
+    String absent = silent.isEmpty() ? "" : ". These members do not answer: " + String.join(", ", silent);
+    if (serving == null) {
+      String advice = isOverdue ? ". If members are lost, run `etcdctl cluster recover`" : "";
+      return running("waiting for a leader" + absent + advice);
+    } else if (!awaited.isEmpty()) {
+      String advice = silent.isEmpty() ? "" : ". Start them, or remove them, which can leave fewer voters than planned";
+      return running("the cluster serves; waiting for " + String.join(", ", awaited) + absent + advice);
     }
-    String rest = silent.isEmpty() ? "" : ", except for members that do not answer: " + String.join(", ", silent);
+    long voters = serving.getMembersList().stream().filter(member -> !member.getIsLearner()).count();
+    String left = silent.isEmpty() ? "" : ". The cluster has " + (voters == 1 ? "only one voter" : voters + " voters");
     return CommandResponse.newBuilder()
         .setState(CommandResponse.State.DONE)
-        .setProgress("the " + Lineages.nameOf(plan.getResult().getCommand()) + " is complete" + rest);
+        .setProgress("the " + Lineages.nameOf(plan.getResult().getCommand()) + " is complete" + absent + left);
   }
 
   private boolean hasArrived(MemberState state, Machine machine) {

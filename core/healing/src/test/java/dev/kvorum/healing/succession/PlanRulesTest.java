@@ -156,6 +156,20 @@ class PlanRulesTest {
   }
 
   @Test
+  void aRepeatedCommandNamesTheTimeOfThePlanAndAMissingFounder() {
+    assertThat(PlanText.ofRepetition(recovery(), rules(RECOVER, pledged(2)).survey()))
+        .contains("the plan of 1970-01-01T00:00:00Z", "Start m1");
+    assertThat(PlanText.ofRepetition(recovery(), rules(RECOVER, pledged(1)).survey())).doesNotContain("Start m1");
+  }
+
+  @Test
+  void aPlanWarnsOfASingleVoter() {
+    PlanRules rules = rules(RECOVER, running(1, 3, 3));
+    assertThat(new PlanText(plan(rules), rules.survey(), null).summary().getWarningsList())
+        .anyMatch(warning -> warning.contains("only one voter"));
+  }
+
+  @Test
   void aSuccessorDescendsFromThePlanOfALostFounderAndFromALostSuccessor() {
     Lineage first = recovery().getResult();
     MemberState.Builder told = running(2, 5, 5).setPhase(Phase.WAITING).setLineage(first);

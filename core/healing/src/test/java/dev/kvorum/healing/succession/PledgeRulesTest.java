@@ -14,10 +14,15 @@ import dev.kvorum.api.healingpb.Lineage;
 import dev.kvorum.api.healingpb.MemberState;
 import dev.kvorum.api.healingpb.Plan;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class PledgeRulesTest {
   private final Plan plan = recovery();
+
+  private static @Nullable String objection(Plan plan, Machines.Replies pledged, MemberState.Builder... returned) {
+    return PledgeRules.objection(plan, pledged, replies(returned).states());
+  }
 
   @Test
   void aMemberPledgesOnlyAsItWasSurveyed() {
@@ -35,11 +40,20 @@ class PledgeRulesTest {
   @Test
   void theFounderObjectsIfALogHasGrownBeyondItsSource() {
     MemberState.Builder longer = pledged(2).setLog(log(1, "111"));
-    assertThat(PledgeRules.objection(plan, replies(pledged(2), pledged(1)))).isNull();
-    assertThat(PledgeRules.objection(plan, replies(pledged(1), longer))).contains("the logs have changed");
+    assertThat(objection(plan, replies(pledged(2), pledged(1)))).isNull();
+    assertThat(objection(plan, replies(pledged(1), longer))).contains("the logs have changed");
     Plan fromBackup = plan.toBuilder().setBackupEnd(empty(0).setClusterId(CLUSTER).setLog(log(3, "111"))).build();
-    assertThat(PledgeRules.objection(fromBackup, replies(pledged(1), longer))).isNull();
-    assertThat(PledgeRules.objection(fromBackup, replies(pledged(1).setLog(log(1, "1111"))))).isNotNull();
+    assertThat(objection(fromBackup, replies(pledged(1), longer))).isNull();
+    assertThat(objection(fromBackup, replies(pledged(1).setLog(log(1, "1111"))))).isNotNull();
+  }
+
+  @Test
+  void theFounderObjectsIfALostMemberHasReturnedWithALeaderOrWithLaterWrites() {
+    Machines.Replies pledged = replies(pledged(1), pledged(2));
+    assertThat(objection(plan, pledged, running(3, 5, 5), empty(4))).isNull();
+    assertThat(objection(plan, pledged, running(3, 5, 5).setClusterId(88).setHasLeader(true))).isNull();
+    assertThat(objection(plan, pledged, running(3, 5, 5).setHasLeader(true))).contains("m3 has a leader again");
+    assertThat(objection(plan, pledged, running(3, 5, 5).setLog(log(3, "112")))).contains("the logs have changed");
   }
 
   @Test

@@ -52,6 +52,12 @@ class ProgressRulesTest {
   }
 
   @Test
+  void aSilentMemberIsNamedDuringTheWaitAndAtTheEnd() {
+    assertThat(decide(true, joined(1, 0)).getProgress()).contains("do not answer: m2. Start them, or remove them");
+    assertThat(decide(true, joined(1, 1)).getProgress()).contains("complete", "do not answer: m2", "only one voter");
+  }
+
+  @Test
   void aWaitAndAFailureNameTheirCause() {
     assertThat(decide(true, pledged(2)).getProgress()).contains("Start m1", "--founder-lost");
     assertThat(decide(true, joined(1, 1), pledged(2).setActivity("no room")).getProgress()).contains("m2 (no room)");

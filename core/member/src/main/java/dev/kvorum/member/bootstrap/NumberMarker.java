@@ -21,8 +21,11 @@ public record NumberMarker(Disk disk, Path directory, String prefix) {
     return directory.resolve(prefix + Long.toHexString(number));
   }
 
+  /// A crash does not lose the number if it is stored already.
   public void write(long number) throws IOException {
-    clear();
+    if (!read().equals(List.of(number))) {
+      clear();
+    }
     disk.createDirectories(directory);
     disk.open(file(number), Disk.OpenMode.CREATE).close();
     disk.syncNames(file(number));

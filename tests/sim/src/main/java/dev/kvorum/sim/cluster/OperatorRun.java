@@ -297,8 +297,18 @@ public final class OperatorRun {
       case 3 -> cluster.network().cut(node.address(), any(cluster.nodes()).address());
       case 4 -> Optional.ofNullable(node.host()).ifPresent(host -> host.pause(random.nextLong(4 * SECOND)));
       case 5 -> cluster.network().partition(addresses(random), addresses(random));
+      case 6 -> returnSometimes();
       default -> mendCuts();
     }
+  }
+
+  /// The machines that the operators take for lost return during the command.
+  private void returnSometimes() {
+    if (random.nextInt(3) == 0) {
+      lost.clear();
+      cutOff.clear();
+    }
+    mendCuts();
   }
 
   private List<Long> addresses(SplittableRandom by) {
