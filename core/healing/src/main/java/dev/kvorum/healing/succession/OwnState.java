@@ -162,7 +162,7 @@ final class OwnState {
     }
   }
 
-  /// Takes over the latest lineage that was heard. It ends a pledge, unless that plan descends from it.
+  /// Takes over the latest lineage that was heard, which can end a pledge.
   ///
   /// @return whether it is the result of another command than before
   boolean adopt() throws IOException {
@@ -172,14 +172,11 @@ final class OwnState {
     }
     boolean isNew = next.getPlanId() != lineage().getPlanId();
     Plan pledge = pledge();
-    StoredSuccession.Builder changed = stored.toBuilder().setLineage(next);
-    if (!pledge.getResult().getAncestorIdsList().contains(next.getClusterId())) {
-      changed.clearPledge().clearEarlierPledges();
-    }
+    StoredSuccession changed = PledgeRules.withLineage(stored, next);
     if (now().getClusterId() != 0 || world.disk().exists(file.path())) {
-      store(changed.build());
+      store(changed);
     } else {
-      stored = changed.build(); // an empty directory stays empty
+      stored = changed; // an empty directory stays empty
     }
     if (!changed.hasPledge()) {
       release(pledge);

@@ -1,12 +1,15 @@
 package dev.kvorum.healing.succession;
 
 import dev.kvorum.api.clusterpb.ClusterCommand.Kind;
+import dev.kvorum.api.healingpb.Lineage;
 import dev.kvorum.api.healingpb.Machine;
 import dev.kvorum.api.healingpb.MemberState;
 import dev.kvorum.api.healingpb.Plan;
+import dev.kvorum.api.healingpb.StoredSuccession;
 import dev.kvorum.healing.join.Roles;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +60,17 @@ final class PledgeRules {
         Stream.of(Stream.ofNullable(source), pledged.states().stream(), returned.stream()).flatMap(s -> s).toList();
     MemberState best = ClusterSurvey.bestData(sources, plan.getResult().getAncestorIdsList());
     return best != null && best.equals(source) ? null : "the logs have changed since the plan; repeat the command";
+  }
+
+  /// A lineage ends all pledges, the earlier ones too, whose plans do not descend from it.
+  static StoredSuccession withLineage(StoredSuccession stored, Lineage next) {
+    Predicate<Plan> descends = plan -> plan.getResult().getAncestorIdsList().contains(next.getClusterId());
+    StoredSuccession.Builder changed =
+        stored.toBuilder()
+            .setLineage(next)
+            .clearEarlierPledges()
+            .addAllEarlierPledges(stored.getEarlierPledgesList().stream().filter(descends).toList());
+    return (descends.test(stored.getPledge()) ? changed : changed.clearPledge().clearEarlierPledges()).build();
   }
 
   /// Whether the answer of the founder shows that it has not founded the successor, and never will. A founder whose

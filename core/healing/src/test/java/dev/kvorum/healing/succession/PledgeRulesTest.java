@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.api.healingpb.Lineage;
 import dev.kvorum.api.healingpb.MemberState;
 import dev.kvorum.api.healingpb.Plan;
+import dev.kvorum.api.healingpb.StoredSuccession;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,20 @@ class PledgeRulesTest {
     assertThat(objection(plan, pledged, running(3, 5, 5).setClusterId(88).setHasLeader(true))).isNull();
     assertThat(objection(plan, pledged, running(3, 5, 5).setHasLeader(true))).contains("m3 has a leader again");
     assertThat(objection(plan, pledged, running(3, 5, 5).setLog(log(3, "112")))).contains("the logs have changed");
+  }
+
+  @Test
+  void anEarlierPledgeEndsWhenItsPlanHasBeenCarriedOut() {
+    Lineage founded = plan.getResult();
+    Lineage next = founded.toBuilder().setClusterId(88).addAncestorIds(founded.getClusterId()).build();
+    Plan second = Plan.newBuilder().setResult(next).build();
+    StoredSuccession stored = StoredSuccession.newBuilder().setPledge(second).addEarlierPledges(plan).build();
+    Lineage old = Lineage.newBuilder().setClusterId(CLUSTER).build();
+
+    assertThat(PledgeRules.withLineage(stored, old)).isEqualTo(stored.toBuilder().setLineage(old).build());
+    assertThat(PledgeRules.withLineage(stored, founded))
+        .isEqualTo(StoredSuccession.newBuilder().setLineage(founded).setPledge(second).build());
+    assertThat(PledgeRules.withLineage(stored, next)).isEqualTo(StoredSuccession.newBuilder().setLineage(next).build());
   }
 
   @Test
