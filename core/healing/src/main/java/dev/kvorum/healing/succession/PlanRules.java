@@ -272,8 +272,9 @@ record PlanRules(ClusterCommand command, ClusterSurvey survey) {
       MemberState state = survey.at(member.getPeerUrlsList());
       if (state == null || !state.getIsReady() || state.getIsDamaged() || !state.getHasLeader()) {
         throw refusal(
-            "a switchover needs all members, but " + Statuses.member(member).describe() + " is not healthy. Start it,"
-                + " or remove it");
+            "a switchover needs all members, but " + Statuses.member(member).describe()
+                + (state == null ? " does not answer" : " is not healthy") + ". Repeat the command. If the member is"
+                + " down, start it or remove it");
       }
     }
     List<MemberState> replicas =
