@@ -15,7 +15,7 @@
   <description>A Spring Boot application that takes its configuration and a lock from etcd.</description>
 
   <properties>
-    <kvorum.version>0.3.0-SNAPSHOT</kvorum.version>
+    <kvorum.version>1.0.0</kvorum.version>
   </properties>
 
   <dependencies>
