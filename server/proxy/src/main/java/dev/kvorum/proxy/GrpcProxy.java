@@ -15,6 +15,7 @@ import dev.kvorum.server.front.GrpcLimits;
 import dev.kvorum.server.http.CleanPaths;
 import dev.kvorum.server.http.HttpDeadlines;
 import dev.kvorum.server.http.HttpFront;
+import dev.kvorum.server.http.HttpHandler;
 import dev.kvorum.server.metrics.ProcessMetrics;
 import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.net.EventLoops;
@@ -43,6 +44,7 @@ public final class GrpcProxy {
   private final Members members;
   private final Front front;
   private final HttpFront pages;
+  private final HttpFront metricsPages;
   private final MemberTls tls;
   private Runnable unregister = () -> {};
   private final List<Listener> listeners = new ArrayList<>();
@@ -65,8 +67,11 @@ public final class GrpcProxy {
     ForwardedCalls forwarded = new ForwardedCalls(members, proxy, metrics, memory, loops.next());
     advertise(proxy, forwarded, loops);
     this.front = new Front(forwarded::start, limits(), memory);
-    ProxyPages shown = new ProxyPages(members, metrics.registry(), DebugPages.ofProxy(proxy.diagnosis().pprof()));
-    this.pages = new HttpFront(new CleanPaths(shown), memory, HttpDeadlines.OF_CLIENTS);
+    ProxyPages shown = new ProxyPages(members, metrics.registry());
+    HttpHandler debug = DebugPages.ofProxy(proxy.diagnosis().pprof());
+    HttpHandler all = exchange -> (exchange.query().path().startsWith("/debug/") ? debug : shown).handle(exchange);
+    this.pages = new HttpFront(new CleanPaths(all), memory, HttpDeadlines.OF_CLIENTS);
+    this.metricsPages = new HttpFront(new CleanPaths(shown), memory, HttpDeadlines.OF_CLIENTS);
     try {
       listen(config.listeners().client(), loops);
       listen(config.listeners().metrics(), loops);
@@ -128,7 +133,7 @@ public final class GrpcProxy {
     List<GoUrl> clients = config.listeners().client();
     listeners.getFirst().serve(tls.clients(clients, true), line -> front.serveGrpcAndHttp(line, pages));
     for (int i = clients.size(); i < listeners.size(); i++) {
-      listeners.get(i).serve(tls.http(config.listeners().metrics()), line -> front.serveMonitoring(line, pages));
+      listeners.get(i).serve(tls.http(config.listeners().metrics()), line -> front.serveMonitoring(line, metricsPages));
     }
     String address = clients.getFirst().address();
     LOG.atInfo().addKeyValue("address", address).log("listening for gRPC proxy client requests");

@@ -36,13 +36,11 @@ final class ProxyPages implements HttpHandler {
 
   private final Members members;
   private final MetricsPage metrics;
-  private final HttpHandler others;
   private final Semaphore scrapes = new Semaphore(SCRAPES_MAX);
 
-  ProxyPages(Members members, MetricsRegistry metrics, HttpHandler others) {
+  ProxyPages(Members members, MetricsRegistry metrics) {
     this.members = members;
     this.metrics = new MetricsPage(metrics);
-    this.others = others;
   }
 
   @Override
@@ -58,7 +56,7 @@ final class ProxyPages implements HttpHandler {
           exchange.answer(HttpAnswer.methodNotAllowed("GET"));
         }
       }
-      default -> others.handle(exchange);
+      default -> exchange.answer(HttpAnswer.notFound());
     }
   }
 

@@ -37,6 +37,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import java.io.FileNotFoundException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -358,5 +359,16 @@ class GrpcProxyTest {
         next++;
       }
     }
+  }
+
+  @Test
+  void onlyTheClientPortHasDebugPages() throws Exception {
+    String metrics = "http://127.0.0.1:" + Ports.reserve();
+    through("--enable-pprof", "--metrics-addr=" + metrics);
+    String clients = "http://127.0.0.1:" + proxies.getFirst().address().getPort();
+
+    URI.create(clients + "/debug/pprof/").toURL().openStream().close();
+    assertThatThrownBy(() -> URI.create(metrics + "/debug/pprof/").toURL().openStream().close())
+        .isInstanceOf(FileNotFoundException.class);
   }
 }

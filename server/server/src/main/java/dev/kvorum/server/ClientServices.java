@@ -47,7 +47,7 @@ public final class ClientServices {
         new HttpRoutes(
             member, () -> new HttpRoutes.MetricsText(MetricsPage.CONTENT_TYPE, node.metricsPage()), workers,
             node.metrics(), DebugPages.ofMember(member, config.monitoring().pprof()));
-    this.pages = httpFront(config, member.memory(), routes);
+    this.pages = httpFront(config, member.memory(), routes.withoutDebugPages());
     Gateway gateway = new Gateway(node.calls(), () -> !member.admission().isOpen(), routes);
     HttpHandler api = config.listeners().grpcGateway() ? gateway : routes;
     HttpHandler all = config.monitoring().console() ? new ConsolePages(gateway, workers, api) : api;
@@ -113,7 +113,7 @@ public final class ClientServices {
     front.serveHttp(pipeline, pagesAndGateway);
   }
 
-  /// Serves the pages without the gateway, as a metrics listener does.
+  /// Serves the pages without the gateway and `/debug/`, as a metrics listener does.
   void servePages(ChannelPipeline pipeline) {
     front.serveMonitoring(pipeline, pages);
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import java.net.InetSocketAddress;
+import dev.kvorum.testing.Ports;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -30,8 +30,11 @@ class DebugPagesTest {
   }
 
   private HttpResponse<byte[]> get(String path) throws Exception {
-    InetSocketAddress address = servers.getFirst().clientAddresses().getFirst();
-    URI uri = URI.create("http://127.0.0.1:" + address.getPort() + path);
+    return get(servers.getFirst().clientAddresses().getFirst().getPort(), path);
+  }
+
+  private HttpResponse<byte[]> get(int port, String path) throws Exception {
+    URI uri = URI.create("http://127.0.0.1:" + port + path);
     HttpRequest request = HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(30)).build();
     return client.send(request, HttpResponse.BodyHandlers.ofByteArray());
   }
@@ -59,5 +62,18 @@ class DebugPagesTest {
     assertThat(text("/debug/pprof/heap")).contains("java.lang.String");
     assertThat(text("/debug/pprof/trace?seconds=1")).startsWith("FLR");
     assertThat(get("/debug/pprof/profile?seconds=0").statusCode()).isEqualTo(400);
+  }
+
+  @Test
+  void theMetricsPortHasNoDebugPages() throws Exception {
+    int port = Ports.reserve();
+    servers.add(TestServer.start(directory, "--enable-pprof", "--listen-metrics-urls=http://127.0.0.1:" + port));
+
+    for (String path : List.of("/debug/vars", "/debug/pprof/", "/debug/pprof/cmdline", "/debug/log-level")) {
+      assertThat(get(port, path).statusCode()).as(path).isEqualTo(404);
+    }
+    for (String path : List.of("/metrics", "/health", "/livez", "/version")) {
+      assertThat(get(port, path).statusCode()).as(path).isEqualTo(200);
+    }
   }
 }
