@@ -2,6 +2,8 @@ package harness
 
 import (
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -18,7 +20,10 @@ func (m *Member) StartProxy(tb testing.TB, service string, flags ...string) Prox
 	tb.Helper()
 	address := ReserveAddress(tb)
 	dir := tb.TempDir()
-	commandLine := []string{Subject(), service, "start", "--listen-addr=" + address, "--endpoints=" + m.Endpoint()}
+	commandLine := []string{Subject(), service, "start", "--listen-addr=" + address}
+	if !slices.ContainsFunc(flags, func(flag string) bool { return strings.HasPrefix(flag, "--endpoints=") }) {
+		commandLine = append(commandLine, "--endpoints="+m.Endpoint())
+	}
 	ready := "ready to proxy client requests"
 	if service == "grpc-proxy" {
 		commandLine = append(commandLine, "--data-dir="+filepath.Join(dir, "data"))

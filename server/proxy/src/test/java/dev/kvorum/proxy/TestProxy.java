@@ -18,7 +18,7 @@ public final class TestProxy {
 
   /// Starts a proxy with two endpoints: a port on which nothing listens, and then the loopback port `port`.
   ///
-  /// @param flags more of them
+  /// @param flags more flags; `--endpoints` replaces the two endpoints
   public static GrpcProxy start(int port, EventLoops loops, String... flags) throws Exception {
     GrpcProxy proxy = new GrpcProxy(config(port, flags), loops, Connections.unlimited());
     proxy.start();
@@ -28,10 +28,11 @@ public final class TestProxy {
   static ProxyConfig config(int port, String... flags) {
     String endpoint = "127.0.0.1:" + port;
     String absent = "127.0.0.1:" + Ports.reserve();
-    List<String> words =
-        new ArrayList<>(
-            List.of("grpc-proxy", "start", "--listen-addr=127.0.0.1:0", "--endpoints=" + absent + "," + endpoint));
+    List<String> words = new ArrayList<>(List.of("grpc-proxy", "start", "--listen-addr=127.0.0.1:0"));
     words.addAll(List.of(flags));
+    if (words.stream().noneMatch(word -> word.startsWith("--endpoints="))) {
+      words.add("--endpoints=" + absent + "," + endpoint);
+    }
     StartRequest request = Arguments.read("etcd", words, Map.of(), () -> "");
     assertThat(request).isInstanceOf(StartRequest.Mediate.class);
     return ((StartRequest.Mediate) request).config();

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// Reads words of a command line by the rules of Go's `flag` package.
 ///
 /// One dash or two mean the same. A value follows `=` or is the next word; a flag of type bool takes one only behind
-/// `=`. A flag may repeat, the last wins. The first word that is no flag, or `--`, ends the flags.
+/// `=`. The last value of a repeated flag counts, except for [#joined] lists. The first word that is no flag, or `--`,
+/// ends the flags.
 final class CommandLine {
   /// The result of parsing.
   sealed interface Result {}
@@ -66,7 +67,7 @@ final class CommandLine {
   }
 
   private static @Nullable Bad set(Flag flag, @Nullable String value, ConfigValues into) {
-    Given said = new Given(Source.FLAG, 0, value == null ? "true" : value);
+    Given said = new Given(Source.FLAG, 0, value == null ? "true" : joined(flag, value, into));
     try {
       into.set(flag, said);
       return null;
@@ -79,6 +80,15 @@ final class CommandLine {
       String hint = Allowed.hint(flag, said);
       return into.postpone(flag, new ValueException(why, hint)) ? null : bad(why, hint);
     }
+  }
+
+  /// etcd's gateway and gRPC proxy use `pflag`, which joins the values of a repeated list flag.
+  private static String joined(Flag flag, String value, ConfigValues values) {
+    Given before = values.given(flag.name());
+    if (before == null || flag.type() != FlagType.LIST || values.table() == FlagTable.SERVER) {
+      return value;
+    }
+    return before.text() + (before.text().isEmpty() || value.isEmpty() ? "" : ",") + value;
   }
 
   private static Bad bad(String why, String hint) {

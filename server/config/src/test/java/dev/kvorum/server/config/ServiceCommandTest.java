@@ -41,4 +41,17 @@ class ServiceCommandTest {
               assertThat(refusal.line()).startsWith(text);
             });
   }
+
+  @ParameterizedTest(name = "{0} {1}")
+  @CsvSource({
+    "gateway, --endpoints=, a:1, b:2",
+    "grpc-proxy, --endpoints=, 'a:1,b:2', c:3",
+    "grpc-proxy, --listen-cipher-suites=, TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256, TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384"
+  })
+  void aRepeatedListIsJoined(String service, String flag, String first, String second) {
+    StartRequest joined = read(service + " start " + flag + first + "," + second);
+    assertThat(joined).isNotInstanceOf(StartRequest.Refused.class);
+    assertThat(read(String.join(" ", service, flag + first, "start", flag + second))).isEqualTo(joined);
+    assertThat(read(String.join(" ", service, "start", flag, flag + first, flag + second, flag))).isEqualTo(joined);
+  }
 }
