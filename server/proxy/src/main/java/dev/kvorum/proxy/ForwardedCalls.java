@@ -21,14 +21,13 @@ import io.grpc.Status;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 
 /// Routes every method, including unknown ones, which the members may serve. The proxy handles only a few itself.
 final class ForwardedCalls {
   private final Members members;
   private final MemoryShares shares;
   private final Map<String, Rewriting> rewritten;
-  private final Map<String, UnaryOperator<byte[]>> ordered;
+  private final boolean ordersReads;
   private final CountedCalls counted;
   private final boolean hasNamespace;
   private final Map<String, ServerCallHandler<byte[], byte[]>> own = new HashMap<>();
@@ -39,7 +38,7 @@ final class ForwardedCalls {
     this.shares = new Fairness(true, RealWorld.CLOCK, memory).memory();
     this.hasNamespace = !config.namespace().isEmpty();
     this.rewritten = config.namespace().isEmpty() ? Map.of() : new Namespace(config.namespace()).methods();
-    this.ordered = config.ordersReads() ? OrderedReads.METHODS : Map.of();
+    this.ordersReads = config.ordersReads();
     this.counted = new CountedCalls(new RpcMetrics(metrics, false, System::nanoTime), config.diagnosis().logsCalls());
     own.put(JoinedWatches.METHOD, new JoinedWatches(members, rewriting(JoinedWatches.METHOD), metrics, home));
     own.put(SharedLeases.METHOD, new SharedLeases(members, memory, home));
@@ -52,7 +51,7 @@ final class ForwardedCalls {
 
   private Rewriting rewriting(String method) {
     return rewritten.getOrDefault(method, Rewriting.NONE)
-        .after(ordered.getOrDefault(method, UnaryOperator.identity()));
+        .inside(ordersReads ? OrderedReads.forCall(method) : Rewriting.NONE);
   }
 
   CallListener start(GrpcCall call) {

@@ -24,9 +24,9 @@ record Rewriting(UnaryOperator<byte[]> requests, UnaryOperator<byte[]> answers) 
     };
   }
 
-  /// Applies `first` to each request before this rewriting.
-  Rewriting after(UnaryOperator<byte[]> first) {
-    return new Rewriting(encoded -> request(first.apply(encoded)), answers);
+  /// Applies `outer` to each request before this rewriting, and to each answer after it.
+  Rewriting inside(Rewriting outer) {
+    return new Rewriting(encoded -> request(outer.request(encoded)), encoded -> outer.answer(answer(encoded)));
   }
 
   byte[] request(byte[] encoded) {

@@ -1,8 +1,13 @@
 package dev.kvorum.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.kvorum.api.etcdserverpb.Compare;
+import dev.kvorum.api.etcdserverpb.KVGrpc;
+import dev.kvorum.api.etcdserverpb.TxnRequest;
+import dev.kvorum.api.etcdserverpb.TxnResponse;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchGrpc;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
@@ -12,6 +17,7 @@ import dev.kvorum.embed.Kvorum;
 import dev.kvorum.server.net.EventLoops;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
@@ -23,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// What the watches of a member that is cut off receive, directly and through a proxy.
+/// What the clients of a member that is cut off receive, directly and through a proxy.
 class CutOffMemberTest {
   private static final String PYTHON = "grpc-python/1.70.0";
   private static final String SENT_AWAY = "etcdserver: this member cannot reach a leader";
@@ -124,5 +130,33 @@ class CutOffMemberTest {
       leader.client().keys().put("k" + i, "during");
       assertThat(watches.get(i).next()).isEqualTo("during");
     }
+  }
+
+  @Test
+  void anOrderingProxyGivesNoStaleAnswerToATxnWithoutOperations() throws Exception {
+    EmbeddedMember leader = cluster.leader();
+    EmbeddedMember victim = cluster.members().stream().filter(one -> one.id() != leader.id()).findFirst().orElseThrow();
+    GrpcProxy proxy =
+        TestProxy.start(victim.listen().getPort(), loops, "--experimental-serializable-ordering", "--namespace=n/");
+    proxies.add(proxy);
+    channels.add(NettyChannelBuilder.forAddress(proxy.address()).usePlaintext().build());
+    var kv = KVGrpc.newBlockingStub(channels.getLast()).withDeadlineAfter(1, TimeUnit.MINUTES);
+    TxnRequest isAbsent =
+        TxnRequest.newBuilder().addCompare(Compare.newBuilder().setKey(ByteString.copyFromUtf8("k"))).build();
+    List<TxnRequest> txns = List.of(isAbsent, TxnRequest.getDefaultInstance());
+    for (TxnRequest txn : txns) {
+      assertThat(kv.txn(txn)).returns(true, TxnResponse::getSucceeded).returns(0, TxnResponse::getResponsesCount);
+    }
+
+    victim.cutOff();
+    leader.client().keys().put("n/k", "during");
+    for (TxnRequest txn : txns) {
+      assertThatThrownBy(() -> kv.withDeadlineAfter(300, TimeUnit.MILLISECONDS).txn(txn))
+          .isInstanceOf(StatusRuntimeException.class);
+    }
+
+    victim.reconnect();
+    victim.client().keys().get("n/k");
+    assertThat(kv.txn(isAbsent)).returns(false, TxnResponse::getSucceeded).returns(0, TxnResponse::getResponsesCount);
   }
 }
