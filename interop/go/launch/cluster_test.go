@@ -43,10 +43,10 @@ func (p playground) inside(commandLine ...string) []string {
 }
 
 // start starts it and waits until it serves.
-func (p playground) start() (cluster *harness.Process, endpoints string) {
+func (p playground) start(variables ...string) (cluster *harness.Process, endpoints string) {
 	p.t.Helper()
 	log := filepath.Join(p.t.TempDir(), "log")
-	cluster = harness.Launch(p.t, p.inside(filepath.Join(p.home, "bin", "cluster")), nil, log)
+	cluster = harness.Launch(p.t, p.inside(filepath.Join(p.home, "bin", "cluster")), append(os.Environ(), variables...), log)
 	p.t.Cleanup(func() { // a failed test leaves no members behind
 		cluster.Signal(syscall.SIGINT)
 		cluster.AwaitExit(patience)
@@ -111,7 +111,8 @@ func TestAClusterToPlayWith(t *testing.T) {
 	}
 	p.mustEnd(cluster)
 
-	cluster, again := p.start()
+	// These variables would hide the log lines that the script reads.
+	cluster, again := p.start("ETCD_LOG_LEVEL=error", "ETCD_LOG_OUTPUTS="+filepath.Join(p.home, "log"))
 	if again != endpoints {
 		t.Errorf("it was at %s and is at %s", endpoints, again)
 	}
