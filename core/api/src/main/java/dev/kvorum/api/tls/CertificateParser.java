@@ -24,7 +24,7 @@ public final class CertificateParser extends CertificateFactorySpi {
 
   private final CertificateFactory standard;
 
-  private CertificateParser(CertificateFactory standard) {
+  CertificateParser(CertificateFactory standard) {
     this.standard = standard;
   }
 
@@ -45,8 +45,17 @@ public final class CertificateParser extends CertificateFactorySpi {
   }
 
   static X509Certificate parseWithJdk(InputStream in, CertificateFactory standard) throws CertificateException {
+    return (X509Certificate) checked(() -> standard.generateCertificate(in));
+  }
+
+  @FunctionalInterface
+  private interface Parsing<T> {
+    T run() throws CertificateException;
+  }
+
+  private static <T> T checked(Parsing<T> parsing) throws CertificateException {
     try {
-      return (X509Certificate) standard.generateCertificate(in);
+      return parsing.run();
     } catch (IndexOutOfBoundsException e) { // the JDK does not check the length of an EdDSA key
       throw new CertificateException("malformed public key", e);
     }
@@ -97,7 +106,7 @@ public final class CertificateParser extends CertificateFactorySpi {
 
   @Override
   public Collection<? extends Certificate> engineGenerateCertificates(InputStream in) throws CertificateException {
-    return standard.generateCertificates(in);
+    return checked(() -> standard.generateCertificates(in));
   }
 
   @Override
@@ -112,12 +121,12 @@ public final class CertificateParser extends CertificateFactorySpi {
 
   @Override
   public CertPath engineGenerateCertPath(InputStream in) throws CertificateException {
-    return standard.generateCertPath(in);
+    return checked(() -> standard.generateCertPath(in));
   }
 
   @Override
   public CertPath engineGenerateCertPath(InputStream in, String encoding) throws CertificateException {
-    return standard.generateCertPath(in, encoding);
+    return checked(() -> standard.generateCertPath(in, encoding));
   }
 
   @Override

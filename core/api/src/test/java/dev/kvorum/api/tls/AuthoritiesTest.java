@@ -4,12 +4,15 @@ import static dev.kvorum.api.tls.CertificateIssuer.extension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PublicKey;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.RSAPublicKeySpec;
 import java.time.Instant;
@@ -94,5 +97,22 @@ class AuthoritiesTest {
       X509Certificate certificate = CertificateParser.parse(issue(subject, keys.getPublic(), IS_CA));
       assertThat(SubjectNames.commonName(certificate)).isEqualTo("ö");
     }
+  }
+
+  @Test
+  void anEmptyEdDsaKeyIsACheckedFailureInEveryForm() throws Exception {
+    Der valid = Der.parse(issue(LEAF, keys.getPublic(), IS_CA));
+    Der[] fields = CertificateFields.signedFields(valid.encoded()).toArray(Der[]::new);
+    fields[6] = Der.sequence(Der.sequence(Der.oid("1.3.101.112")), Der.bits(0, new byte[0]));
+    Der broken = Der.sequence(Der.sequence(fields), valid.part(1), valid.part(2));
+    byte[] path = Der.sequence(broken).encoded();
+    CertificateParser parser = new CertificateParser(CertificateFactory.getInstance("X.509"));
+
+    assertThatThrownBy(() -> parser.engineGenerateCertificates(new ByteArrayInputStream(broken.encoded())))
+        .isInstanceOf(CertificateException.class);
+    assertThatThrownBy(() -> parser.engineGenerateCertPath(new ByteArrayInputStream(path)))
+        .isInstanceOf(CertificateException.class);
+    assertThatThrownBy(() -> parser.engineGenerateCertPath(new ByteArrayInputStream(path), "PkiPath"))
+        .isInstanceOf(CertificateException.class);
   }
 }
