@@ -88,7 +88,7 @@ record JwtTokens(
       if (!method.verify(verifying, bytes(parts[0] + "." + parts[1]), Base64.getUrlDecoder().decode(parts[2]))) {
         return refused("token signature is invalid");
       }
-      remember(token, number(decoded(parts[1]), "exp", Long.MAX_VALUE));
+      remember(token, expirySeconds(decoded(parts[1])));
     }
     return identity(decoded(parts[1]));
   }
@@ -104,7 +104,7 @@ record JwtTokens(
 
   private @Nullable Identity identity(Map<String, String> claims) throws IOException {
     long now = clock.instant().getEpochSecond();
-    if (now >= number(claims, "exp", Long.MAX_VALUE)) {
+    if (now >= expirySeconds(claims)) {
       return refused("token is expired");
     }
     if (now < number(claims, "nbf", 0)) {
@@ -113,6 +113,12 @@ record JwtTokens(
     String user = text(claims, "username");
     long revision = number(claims, "revision", 0);
     return user != null && revision > 0 ? new Identity(user, revision) : refused("it names no user, or no revision");
+  }
+
+  /// As in etcd, a token without `exp`, or with the value 0, never expires.
+  private static long expirySeconds(Map<String, String> claims) {
+    double seconds = Double.parseDouble(claims.getOrDefault("exp", "0"));
+    return seconds == 0 ? Long.MAX_VALUE : (long) seconds;
   }
 
   /// Null if the member is absent or no string.

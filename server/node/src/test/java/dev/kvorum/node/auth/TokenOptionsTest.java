@@ -153,11 +153,21 @@ class TokenOptionsTest {
     "{\"username\":\"ann\",\"revision\":7,\"exp\":null}", "{\"Username\":\"ann\",\"revision\":7}"
   })
   void signedNonsenseIsNobody(String claims) throws Exception {
+    assertThat(verifySigned(claims)).isNull();
+  }
+
+  @Test
+  void anExpiryOfZeroIsNoExpiry() throws Exception {
+    assertThat(verifySigned("{\"username\":\"ann\",\"revision\":7,\"exp\":0}")).isEqualTo(ANN);
+    assertThat(verifySigned("{\"username\":\"ann\",\"revision\":7,\"exp\":0.5}")).isNull();
+  }
+
+  private @Nullable Identity verifySigned(String claims) throws Exception {
     Path secret = Files.writeString(directory.resolve("secret"), "secret");
     JwtKeys keys = JwtKeys.read(SignMethod.HS256, secret.toString(), "");
     String text = encode("{\"alg\":\"HS256\"}") + "." + encode(claims);
     String token = text + "." + signature(keys, text);
-    assertThat(tokens("jwt,sign-method=HS256,priv-key=" + secret).verify(token)).isNull();
+    return tokens("jwt,sign-method=HS256,priv-key=" + secret).verify(token);
   }
 
   private static String signature(JwtKeys keys, String text) throws GeneralSecurityException {
