@@ -118,6 +118,7 @@ public final class Member {
         new ClusterService(
             world, config, own.raftLoop, readIndex, own.applyLoop, own.proposals, own.leaderCalls, context.links(),
             state::membership, headers, context.meters(), this::checkPromotion);
+    cluster.serve(own.peerMethods);
     this.auth =
         new AuthService(
             readIndex, own.proposals, state::rights, context.credentials(),

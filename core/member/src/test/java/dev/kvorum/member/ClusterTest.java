@@ -22,6 +22,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.Message;
@@ -333,5 +334,20 @@ class ClusterTest {
     return LeaseKeepAliveResponse.parseFrom(
             ask(reply -> live.member.leases().keepAlive(request, Caller.LOCAL, reply)))
         .getTTL();
+  }
+
+  @Test
+  void aCertificateUserIsToldToPromoteAtALeaderThatRunsEtcd() throws Exception {
+    try (LiveCluster cluster = LiveCluster.found(root, 2, UNCHECKED)) {
+      long leader = cluster.leader().member.memberId();
+      Member follower = cluster.members.get(cluster.members.getFirst().member.memberId() == leader ? 1 : 0).member;
+      cluster.network.interceptor = OlderPeer.ETCD::imitate;
+      Caller ann = new Caller(null, "ann", "client", Runnable::run).as(new Login("ann", 0));
+      MemberPromoteRequest promote = MemberPromoteRequest.newBuilder().setID(1).build();
+
+      assertThatExceptionOfType(EtcdException.class)
+          .isThrownBy(() -> ask(reply -> follower.cluster().memberPromote(promote, ann, reply)))
+          .withMessageContaining("send the request to the leader");
+    }
   }
 }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
+import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.AuthEnableRequest;
 import dev.kvorum.api.etcdserverpb.AuthGrpc;
 import dev.kvorum.api.etcdserverpb.AuthUserAddRequest;
@@ -22,11 +24,18 @@ import dev.kvorum.api.etcdserverpb.MemberRemoveRequest;
 import dev.kvorum.api.etcdserverpb.MemberUpdateRequest;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
+import dev.kvorum.api.etcdserverpb.RequestOp;
+import dev.kvorum.api.etcdserverpb.TxnRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchGrpc;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
+import dev.kvorum.member.access.Access;
+import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Reply;
+import dev.kvorum.node.auth.TokenOptions;
 import dev.kvorum.server.config.ServerConfig;
+import dev.kvorum.state.auth.Identity;
 import dev.kvorum.testing.Await;
 import dev.kvorum.testing.Ports;
 import io.grpc.ClientInterceptor;
@@ -42,7 +51,9 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,6 +63,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -542,6 +554,59 @@ class SeveralMembersTest {
     assertThat(promote(cluster(follower).withInterceptors(ruler), promotion))
         .hasSize(3)
         .noneMatch(Member::getIsLearner);
+  }
+
+  @Test
+  void aCertificateUserPromotesThroughAFollower() throws Exception {
+    Map<String, String> urls = found(2, "--bcrypt-cost=4", "--strict-reconfig-check=false", "--max-learners=2");
+    long learner = learner(urls).member().memberId();
+    EtcdServer follower = server(server("m0").member().isLeader() ? "m1" : "m0");
+    MemberAddRequest addition = MemberAddRequest.newBuilder().addPeerURLs(freeUrl()).setIsLearner(true).build();
+    long unstarted = cluster(follower).memberAdd(addition).getMember().getID();
+    guard(follower);
+
+    assertThat(promoteAs("stranger", follower, learner)).isEqualTo(EtcdError.USER_NOT_FOUND);
+    assertThat(promoteAs("ann", follower, 1)).isEqualTo(EtcdError.MEMBER_NOT_FOUND);
+    assertThat(promoteAs("ann", follower, unstarted)).isEqualTo(EtcdError.LEARNER_NOT_READY);
+    Await.until("the promotion", () -> promoteAs("ann", follower, learner) == null);
+    assertThat(follower.member().membership().voters()).hasSize(3);
+  }
+
+  /// Returns the error, or null after a promotion.
+  private static @Nullable EtcdError promoteAs(String commonName, EtcdServer server, long id) {
+    CompletableFuture<@Nullable EtcdException> refusal = new CompletableFuture<>();
+    Reply<Encoded> reply = Reply.of(answer -> refusal.complete(null), refusal::complete);
+    MemberPromoteRequest request = MemberPromoteRequest.newBuilder().setID(id).build();
+    var member = server.member();
+    member.admission().admit(
+        Access.ROOT,
+        new Caller(null, commonName, "client", Runnable::run),
+        known -> member.cluster().memberPromote(request, known, reply),
+        (known, why) -> reply.refuse(why));
+    EtcdException why = refusal.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+    return why == null ? null : Objects.requireNonNull(why.error(), why.text());
+  }
+
+  @Test
+  void aJwtOfALaterAuthRevisionCannotRead() throws Exception {
+    String options = "jwt,sign-method=HS256,priv-key=" + Files.writeString(directory.resolve("secret"), "secret");
+    found(1, "--bcrypt-cost=4", "--auth-token=" + options);
+    EtcdServer server = server("m0");
+    put(server, "k");
+    guard(server);
+    var tokens = Objects.requireNonNull(TokenOptions.read(options, InstantSource.system()));
+    Metadata later = token(tokens.sign(new Identity("ann", server.member().authRevision() + 1)));
+    var kv = KVGrpc.newBlockingStub(to(server)).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(later));
+    RangeRequest range = RangeRequest.newBuilder().setKey(bytes("k")).build();
+    TxnRequest txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestRange(range)).build();
+
+    String old = EtcdError.AUTH_OLD_REVISION.message();
+    assertThatThrownBy(() -> kv.range(range)).hasMessageContaining(old);
+    assertThatThrownBy(() -> kv.rangeStream(range).next()).hasMessageContaining(old);
+    assertThatThrownBy(() -> kv.txn(txn)).hasMessageContaining(old);
+    // etcd applies the writes of such a token, and all members must agree
+    kv.put(PutRequest.newBuilder().setKey(bytes("k")).setValue(bytes("new")).setPrevKv(true).build());
+    assertThat(read(server, signIn(server, "ann"))).isEqualTo("new");
   }
 
   /// Makes two users who may do everything, and switches authentication on.

@@ -22,10 +22,12 @@ import dev.kvorum.member.consensus.LeaderCalls;
 import dev.kvorum.member.consensus.RaftLoop;
 import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.read.ReadIndex;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Headers;
+import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.request.WaitingTask;
 import dev.kvorum.member.write.Proposals;
@@ -184,27 +186,50 @@ public final class ClusterService {
   /// Promotes a learner that has nearly caught up. Only the leader can check that.
   public void memberPromote(MemberPromoteRequest request, Caller caller, Reply<Encoded> reply) {
     long id = request.getID();
-    PeerQuestion<List<ClusterMember>> there = (peer, answer) -> peer.promoteMember(caller, id, answer);
-    leader.ask(
-        caller,
-        here -> promoteHere(id, here),
-        there,
-        why ->
-            why.error() == null
-                ? why.text().equals(ReadReplicas.NOT_PROMOTED.text())
-                : why.error() != EtcdError.NOT_LEADER && why.error() != EtcdError.NO_LEADER,
+    Reply<List<ClusterMember>> promoted =
         Reply.asMessage(
             reply,
             members ->
                 MemberPromoteResponse.newBuilder()
                     .setHeader(headers.at(0))
                     .addAllMembers(members.stream().map(ClusterService::encoded).toList())
-                    .build()));
+                    .build());
+    if (isKnownByCertificate(caller)) {
+      leader.ask(
+          caller, here -> checkPromotion(id, here), PromotionCheck.question(request), ClusterService::isFinal,
+          thenPromote(id, promoted));
+    } else {
+      PeerQuestion<List<ClusterMember>> there = (peer, answer) -> peer.promoteMember(caller, id, answer);
+      leader.ask(caller, here -> promoteHere(id, here), there, ClusterService::isFinal, promoted);
+    }
+  }
+
+  private static boolean isKnownByCertificate(Caller caller) {
+    return caller.token() == null && caller.certificateName() != null && !caller.login().equals(Login.NOBODY);
+  }
+
+  private static boolean isFinal(EtcdException why) {
+    return why.error() == null
+        ? why.text().equals(ReadReplicas.NOT_PROMOTED.text()) || why.text().equals(PromotionCheck.NOT_SERVED.text())
+        : why.error() != EtcdError.NOT_LEADER && why.error() != EtcdError.NO_LEADER;
+  }
+
+  /// Answers the [PromotionCheck]s of other members.
+  public void serve(PeerMethods methods) {
+    methods.answer(PromotionCheck.METHOD, (request, reply) -> checkPromotion(request.getID(), reply));
   }
 
   /// Promotes if this member leads. Any thread.
-  public void promoteHere(long id, Reply<List<ClusterMember>> asked) {
+  public void promoteHere(long id, Reply<List<ClusterMember>> reply) {
+    checkPromotion(id, thenPromote(id, reply));
+  }
+
+  private Reply<MemberPromoteResponse> thenPromote(long id, Reply<List<ClusterMember>> asked) {
     Reply<List<ClusterMember>> reply = counted(asked);
+    return Reply.of(ready -> proposePromotion(id, reply), reply::refuse);
+  }
+
+  private void checkPromotion(long id, Reply<MemberPromoteResponse> reply) {
     long deadline = world.clock().nanos() + APPLIED_WAIT_NANOS;
     raftLoop.status(
         status -> {
@@ -212,16 +237,16 @@ public final class ClusterService {
             reply.refuse(EtcdException.of(EtcdError.NOT_LEADER));
             return;
           }
-          Runnable promote =
+          Runnable check =
               () -> {
                 if (world.clock().nanos() - deadline > 0) {
                   reply.refuse(EtcdException.of(EtcdError.TIMEOUT_WAIT_APPLIED_INDEX));
                 } else {
-                  readReplicas.checkPromotion(id, refusal -> promoteIfReady(id, refusal, status, reply));
+                  readReplicas.checkPromotion(id, refusal -> answerCheck(id, refusal, status, reply));
                 }
               };
           applyLoop.whenApplied(
-              status.commit(), new WaitingTask(Caller.member(applyLoop.loop()), promote, reply::refuse));
+              status.commit(), new WaitingTask(Caller.member(applyLoop.loop()), check, reply::refuse));
         });
   }
 
@@ -239,8 +264,8 @@ public final class ClusterService {
         });
   }
 
-  private void promoteIfReady(
-      long id, @Nullable EtcdException asReplica, Status status, Reply<List<ClusterMember>> reply) {
+  private void answerCheck(
+      long id, @Nullable EtcdException asReplica, Status status, Reply<MemberPromoteResponse> reply) {
     if (asReplica != null) {
       reply.refuse(asReplica);
       return;
@@ -254,6 +279,10 @@ public final class ClusterService {
       reply.refuse(EtcdException.of(refusal));
       return;
     }
+    reply.complete(MemberPromoteResponse.getDefaultInstance());
+  }
+
+  private void proposePromotion(long id, Reply<List<ClusterMember>> reply) {
     MembershipChange change = MembershipChange.promote(0, id);
     proposals.reconfigure(
         Caller.LOCAL,
