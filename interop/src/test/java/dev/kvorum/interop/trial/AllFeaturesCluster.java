@@ -80,7 +80,7 @@ final class AllFeaturesCluster extends Cluster {
             "--experimental-max-learners=2", "--snapshot-count=100", "--snapshot-catchup-entries=20",
             "--quota-backend-bytes=" + QUOTA_BYTES, "--compact-at-quota",
             "--quota-file=" + directory.resolve("quotas.yaml"), "--fair-admission=true", "--enable-ui",
-            "--hash-compare-interval=1s", "--self-heal", "--self-heal-backoff=0s",
+            "--hash-compare-interval=1s", "--self-heal", "--self-heal-backoff=0s", "--cluster-commands",
             "--backup-url=" + store.url(), "--backup-key-file=" + store.keyFile(), "--backup-interval=200ms",
             "--backup-snapshot-interval=20s", "--backup-retention=7d", "--backup-buffer-bytes=16Mi"));
     flags.addAll(
@@ -132,7 +132,7 @@ final class AllFeaturesCluster extends Cluster {
     replica.close();
   }
 
-  /// Starts `program` on the directory of a stopped voter, and waits until it is ready.
+  /// Starts `program` on the directory of a stopped member, and waits until it is ready.
   void start(Node node, Program program, UnaryOperator<List<String>> change) {
     launch(node, program, change);
     awaitReady(node);

@@ -57,8 +57,18 @@ final class Migration {
     new FeatureUse(members, load).putUntilAcknowledged(members.leader(), AllFeaturesCluster.LIMITED_PREFIX + "2nd", 0);
   }
 
+  /// Moves the voters, and then the read replicas.
+  void moveAll(Program program, UnaryOperator<List<String>> change) {
+    members.voters().forEach(node -> move(node, program, change));
+    for (Node replica : members.nodes().stream().filter(node -> !members.voters().contains(node)).toList()) {
+      replica.stop();
+      members.start(replica, program, change);
+      requireUnharmed();
+    }
+  }
+
   void moveForward() {
-    members.voters().forEach(node -> move(node, Program.underTest(), flags -> flags));
+    moveAll(Program.underTest(), flags -> flags);
     Node replica = members.addReplica();
     membership.put(replica.id(), true);
     new FeatureUse(members, load).requireQuota(replica);

@@ -18,21 +18,26 @@ import java.util.regex.Pattern;
 record MigrationManual(List<String> removed, Map<String, String> replaced) {
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
-  static MigrationManual toRelease() throws IOException {
-    return read("Move back to Kvorum");
+  static MigrationManual toLastRelease() throws IOException {
+    return read("Kvorum 0.3.0");
+  }
+
+  static MigrationManual toVersion020() throws IOException {
+    return read("Kvorum 0.3.0", "Kvorum 0.2.0");
   }
 
   static MigrationManual toEtcd() throws IOException {
-    return read("Move back to Kvorum", "Move back to etcd 3.7");
+    return read("Kvorum 0.3.0", "Kvorum 0.2.0", "etcd 3.7");
   }
 
-  private static MigrationManual read(String... headings) throws IOException {
+  private static MigrationManual read(String... programs) throws IOException {
     String page = Files.readString(Repository.root().resolve("docs/operating/migration.md"));
     List<String> removed = new ArrayList<>();
     Map<String, String> replaced = new LinkedHashMap<>();
-    for (String heading : headings) {
-      assertThat(page).contains("\n## " + heading);
-      String section = page.substring(page.indexOf("\n## " + heading)).split("\n## ", -1)[1];
+    for (String program : programs) {
+      String heading = "\n## Move back to " + program;
+      assertThat(page).contains(heading);
+      String section = page.substring(page.indexOf(heading)).split("\n## ", -1)[1];
       for (String row : section.lines().filter(line -> line.startsWith("|")).skip(2).toList()) {
         String[] cells = row.split("\\|", -1);
         List<String> settings = code(cells[1]);

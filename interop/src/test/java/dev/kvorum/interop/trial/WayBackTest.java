@@ -34,8 +34,9 @@ class WayBackTest {
 
   @LongTier
   @Test
-  void theManualRemovesExactlyTheFlagsThatTheReleaseLacks() throws IOException {
-    requireExactFlags(MigrationManual.toRelease(), RealPrograms.version020());
+  void theManualRemovesExactlyTheFlagsThatEachReleaseLacks() throws IOException {
+    requireExactFlags(MigrationManual.toLastRelease(), RealPrograms.lastRelease());
+    requireExactFlags(MigrationManual.toVersion020(), RealPrograms.version020());
   }
 
   @CiTier
@@ -62,12 +63,33 @@ class WayBackTest {
         .contains("flag provided but not defined");
   }
 
+  @LongTier
+  @SeededTest
+  void aClusterOfTheLastReleaseIsUpgradedAndMovesBack(long seed) throws Exception {
+    Program release = RealPrograms.lastRelease();
+    MigrationManual manual = MigrationManual.toLastRelease();
+    SplittableRandom random = new SplittableRandom(seed);
+    try (AllFeaturesCluster members = new AllFeaturesCluster(directory)) {
+      members.foundVoters(release, manual::change);
+      members.awaitBackup();
+      try (Load load = Load.begin(members, random.split(), LEASE_SECONDS)) {
+        new Migration(members, load).moveAll(SERVER, flags -> flags);
+        FeatureUse features = new FeatureUse(members, load);
+        features.run(random);
+        new Migration(members, load).moveAll(release, manual::change);
+        members.nodes().forEach(features::requireQuota);
+        System.out.println(load.judge());
+      }
+      assertThat(requireRestorable(members, release)).singleElement().matches(span -> span.covers(2));
+    }
+  }
+
   /// The release founds the cluster, so that this build also meets a directory and a backup that it has not begun.
   @LongTier
   @SeededTest
   void aClusterMovesBackToVersion020(long seed) throws Exception {
     Program release = RealPrograms.version020();
-    MigrationManual manual = MigrationManual.toRelease();
+    MigrationManual manual = MigrationManual.toVersion020();
     SplittableRandom random = new SplittableRandom(seed);
     try (AllFeaturesCluster members = new AllFeaturesCluster(directory)) {
       members.foundVoters(release, manual::change);
@@ -119,7 +141,7 @@ class WayBackTest {
       members.loseAllVolumes();
       members.removeReplica(replica);
 
-      moveVoters(members, RealPrograms.version020(), MigrationManual.toRelease());
+      moveVoters(members, RealPrograms.version020(), MigrationManual.toVersion020());
       moveVoters(members, RealPrograms.etcd(), MigrationManual.toEtcd());
       assertThat(members.etcdctl("get --prefix key/ --print-value-only").lines()).hasSize(7).containsOnly("yes");
     }
