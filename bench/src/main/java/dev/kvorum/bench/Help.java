@@ -79,12 +79,11 @@ final class Help {
         --rounds N         runs per server, in turns (default 3)
         --parts LIST       of start,reads,during (default all; start,reads above 2000000 keys)
 
-      kubernetes: the largest number of nodes at which the p99 of writes and of watch delivery stay below 100 ms
+      kubernetes: three members with TLS under the traffic of three API servers; fails at any failed request
 
-        --nodes N          no search: one trial with so many nodes
-        --from N           nodes of the first trial of a search (default 1000)
-        --warmup N         unmeasured seconds before each trial (default 8; with --nodes, 30)
-        --seconds N        of each trial (default 20)
+        --nodes N          of the Kubernetes cluster (default 1000)
+        --warmup N         unmeasured seconds (default 30)
+        --seconds N        measured seconds (default 20)
         --rounds N         runs per cluster, in turns (default 1)
 
       kubernetes-large: compaction, defragmentation and a follower's return under that traffic; fails at any loss
@@ -108,7 +107,7 @@ final class Help {
 
         --rounds N         runs per server, in turns (default 3)
 
-      page: runs the benchmarks of docs/PERFORMANCE.md, and writes its tables
+      page: runs the benchmarks of docs/PERFORMANCE.md, and writes its tables and charts (needs Go, gnuplot and root)
 
       healing: the time until a wiped member votes again, and the CPU cost of checksums and scrub (Kvorum only)
 

@@ -1,6 +1,7 @@
 package dev.kvorum.bench;
 
 import dev.kvorum.bench.measure.Command;
+import dev.kvorum.bench.measure.Rounds;
 import dev.kvorum.testing.Arguments;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,8 +12,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `bench/run page`: runs the benchmarks that docs/PERFORMANCE.md lists, and writes its tables and those of the
-/// READMEs. [PageText] has the notation.
+/// `bench/run page`: runs the benchmarks that docs/PERFORMANCE.md lists, and writes its tables and charts, and the
+/// tables of the READMEs. [PageText] has the notation.
 ///
 /// The output of each run stays in `bench/target/page/COMMIT`, so a second call measures only what is missing.
 ///
@@ -21,7 +22,7 @@ record Page(Path root, String other) implements Command {
   private static final List<String> FILES = List.of("docs/PERFORMANCE.md", "README.md", "README.zh-CN.md");
   /// Stands for the other server in the page's commands.
   private static final String OTHER = "PATH_TO_ETCD";
-  private static final String ALL_BUT_PAGES = ":!*.md";
+  private static final List<String> ALL_BUT_PAGES = List.of("--", ".", ":!*.md", ":!docs");
 
   static Page parse(Path root, Arguments arguments) {
     if (!arguments.has("--against")) {
@@ -35,19 +36,29 @@ record Page(Path root, String other) implements Command {
     if (!git("status", "--porcelain").isEmpty()) {
       throw new IOException("the working tree has changes that are not committed");
     }
+    outputOf(List.of("gnuplot", "--version")); // fails now, not after the benchmarks
     String commit = git("log", "-1", "--format=%h");
     String version = outputOf(List.of(other, "--version")).lines().findFirst().orElse("").replace(" Version:", "");
     outputOf(List.of(root.resolve("bin/etcd").toString(), "--version")); // builds the checkout
     Path directory = Files.createDirectories(root.resolve("bench/target/page").resolve(commit).resolve(version));
     Map<String, String> outputs = new HashMap<>();
+    boolean isComplete = true;
     for (var run : read(FILES.getFirst()).runs().entrySet()) {
-      outputs.put(run.getKey(), measure(run.getValue(), directory.resolve(run.getKey() + ".txt")));
+      Path result = directory.resolve(run.getKey() + ".txt");
+      isComplete &= Rounds.attempt(run.getKey(), () -> outputs.put(run.getKey(), measure(run.getValue(), result)));
+    }
+    if (!isComplete) {
+      throw new IOException("the pages are unchanged; repeat the command to measure what is missing");
     }
     String stamp =
         "The figures are those of commit `%s` and %s, on %d cores (%s)."
             .formatted(commit, version, Runtime.getRuntime().availableProcessors(), processor());
     for (String file : FILES) {
       Files.writeString(root.resolve(file), read(file).filled(outputs, stamp));
+    }
+    for (var chart : read(FILES.getFirst()).charts().entrySet()) {
+      Path script = Files.writeString(directory.resolve("chart.gnuplot"), chart.getValue().script());
+      Files.writeString(root.resolve("docs").resolve(chart.getKey()), outputOf(List.of("gnuplot", script.toString())));
     }
     return true;
   }
@@ -71,7 +82,7 @@ record Page(Path root, String other) implements Command {
   private String git(String... arguments) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("git", "-C", root.toString()));
     command.addAll(List.of(arguments));
-    command.addAll(List.of("--", ".", ALL_BUT_PAGES));
+    command.addAll(ALL_BUT_PAGES);
     return outputOf(command).strip();
   }
 

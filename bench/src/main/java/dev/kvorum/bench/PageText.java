@@ -15,10 +15,13 @@ import java.util.stream.Stream;
 /// its first cell, and gets one more for each column, from the tables that this run prints. A run's table of two
 /// columns has rows such as `warm: p50, ms`, which count as the row `warm` and the column `p50, ms`. If such a row has
 /// no colon, the comment names no column.
+///
+/// An image directly above a table is the [Chart] of that table.
 record PageText(String text) {
   private static final Pattern RUN = Pattern.compile("(?m)^bench/run (.+?) +# ([\\w-]+)$");
   private static final Pattern ROW = Pattern.compile("(?m)^(\\|[^|\n]*\\|).*<!-- (.+) -->$");
   private static final Pattern STAMP = Pattern.compile("(?m)^.*( <!-- stamp -->)$");
+  private static final Pattern CHART = Pattern.compile("(?m)^!\\[.*]\\((.+\\.svg)\\)\n\n((?:\\|.*\n)+)");
 
   /// The arguments of each run, by its name.
   Map<String, List<String>> runs() {
@@ -29,6 +32,16 @@ record PageText(String text) {
       }
     }
     return runs;
+  }
+
+  /// Each chart, by the path of its image.
+  Map<String, Chart> charts() {
+    Map<String, Chart> charts = new LinkedHashMap<>();
+    for (MatchResult chart : CHART.matcher(text).results().toList()) {
+      List<List<String>> lines = chart.group(2).lines().map(PageText::split).toList();
+      charts.put(chart.group(1), new Chart(lines.getFirst(), lines.subList(2, lines.size())));
+    }
+    return charts;
   }
 
   /// @param outputs what each run has printed, by its name
@@ -65,7 +78,7 @@ record PageText(String text) {
         head = List.of();
         continue;
       }
-      List<String> row = Stream.of(line.substring(1).split("\\|")).map(String::strip).toList();
+      List<String> row = split(line);
       if (head.isEmpty()) {
         head = row;
       }
@@ -74,5 +87,9 @@ record PageText(String text) {
       }
     }
     return cells;
+  }
+
+  private static List<String> split(String row) {
+    return Stream.of(row.substring(1).split("\\|")).map(String::strip).toList();
   }
 }

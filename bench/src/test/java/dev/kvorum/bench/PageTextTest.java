@@ -3,8 +3,13 @@ package dev.kvorum.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kvorum.testing.Arguments;
+import dev.kvorum.testing.Repository;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PageTextTest {
@@ -51,6 +56,39 @@ class PageTextTest {
 
     assertThatThrownBy(() -> page.filled(Map.of("a", OUTPUT), ""))
         .hasMessage("the run a has no figure \"cold: p99, ms\"");
+  }
+
+  @Test
+  void aTableOfLoadsIsDrawnAsLines() {
+    String script = scriptOf("| 1,000 | 1.5 / 2.5 = **0.6** (0.5–0.7) | 1,200 / 40 = **30** | <!-- a; b; c -->");
+
+    assertThat(script).contains("\"1,000\" 1.5 2.5 1200 40 1000\n", "linespoints", "'p50'", "'p99'");
+  }
+
+  @Test
+  void anyOtherTableIsDrawnAsBars() {
+    assertThat(scriptOf("| a list | 3 / 4,000 = **0.001** | 5 / 6 |")).contains("\"a list\" 3 4000\n", "boxxyerror");
+  }
+
+  @Test
+  void aChartNeedsBothServers() {
+    assertThatThrownBy(() -> scriptOf("| a list | 3 (2–4) |")).hasMessageContaining("3 (2–4)");
+  }
+
+  private static String scriptOf(String row) {
+    PageText page = new PageText("![Latency](a.svg)\n\n| load | p50 | p99 |\n|---|---|---|\n" + row + "\n");
+    assertThat(page.charts()).containsOnlyKeys("a.svg");
+    return page.charts().values().iterator().next().script();
+  }
+
+  @Test
+  void theCommandsOfThePageAreValid() throws IOException {
+    String text = Files.readString(Repository.root().resolve("docs/PERFORMANCE.md")).replace("PATH_TO_ETCD", "/bin/sh");
+
+    assertThat(new PageText(text).runs().values())
+        .isNotEmpty()
+        .map(run -> Stream.concat(Stream.of(Repository.root().toString()), run.stream()).toList())
+        .allSatisfy(words -> assertThat(Arguments.read(words, Main::parse)).isNotNull());
   }
 
   @Test

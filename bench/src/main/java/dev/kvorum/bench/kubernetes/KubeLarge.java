@@ -92,7 +92,7 @@ public final class KubeLarge {
     cluster.nodes().forEach(Node::trackMemory);
     long firstTerm = cluster.term();
     long begun = System.nanoTime();
-    store.resize(cluster.endpoint(), options.nodes());
+    store.fill(cluster.endpoint(), options.nodes());
     store.addPods(cluster.endpoint(), options.addedBytes(), KEYS_PER_OVERWRITE);
     figures.add("the load", "s", (System.nanoTime() - begun) / 1e9);
     maintainUnderTraffic();

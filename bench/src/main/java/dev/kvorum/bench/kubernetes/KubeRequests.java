@@ -13,7 +13,7 @@ import dev.kvorum.api.etcdserverpb.WatchRequest;
 
 /// The requests of kube-apiserver 1.34, in the forms that bench/README.md lists.
 final class KubeRequests {
-  static final ByteString COMPACT_KEY = ByteString.copyFromUtf8("compact_rev_key");
+  private static final ByteString COMPACT_KEY = ByteString.copyFromUtf8("compact_rev_key");
 
   private KubeRequests() {}
 

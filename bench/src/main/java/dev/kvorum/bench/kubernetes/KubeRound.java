@@ -1,23 +1,17 @@
 package dev.kvorum.bench.kubernetes;
 
-import dev.kvorum.api.etcdserverpb.DeleteRangeRequest;
 import dev.kvorum.bench.grpc.Endpoint;
 import dev.kvorum.bench.load.Tally;
-import dev.kvorum.bench.load.Template;
 import dev.kvorum.bench.measure.Figures;
 import dev.kvorum.bench.measure.MeasuredCluster;
 import dev.kvorum.rig.Node;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// One cluster under the traffic of Kubernetes: one trial, or a search for the largest number of nodes.
+/// One cluster under the traffic of Kubernetes.
 final class KubeRound {
-  private static final double P99_MILLIS_MAX = 100;
-  private static final int TRIES = 2;
-
   /// Of the disk space of a member, to the size of its values.
   private static final double DISK_FACTOR = 2;
 
@@ -25,18 +19,11 @@ final class KubeRound {
   private final MeasuredCluster cluster;
   private final Figures figures;
   private final KubeStore store = new KubeStore();
-  private long freeBytes;
 
   /// @param residentBytes of the largest member, at the end
   /// @param anonymousBytes the same without mapped files
   private record Trial(
-      int nodes, KubeResults results, KubeResults.Period period, Usage usage, long residentBytes, long anonymousBytes) {
-    boolean holds() {
-      return results.failures() == 0
-          && period.writes().millisAt(99) < P99_MILLIS_MAX
-          && period.deliveries().millisAt(99) < P99_MILLIS_MAX;
-    }
-  }
+      KubeResults results, KubeResults.Period period, Usage usage, long residentBytes, long anonymousBytes) {}
 
   KubeRound(Kubernetes options, MeasuredCluster cluster, Figures figures) {
     this.options = options;
@@ -45,66 +32,18 @@ final class KubeRound {
   }
 
   void run() throws IOException, InterruptedException {
-    freeBytes = cluster.freeDiskBytes();
     Kubernetes.configure(cluster);
     cluster.start();
-    if (options.nodes() == 0) {
-      search();
-      return;
-    }
-    Trial trial = trial(options.nodes());
-    figures.add("nodes", "count", trial.nodes());
+    Trial trial = play(options.nodes(), prepare(options.nodes()));
     add(trial);
     if (trial.results().failures() > 0) {
       throw new IOException(trial.results().firstFailure());
     }
   }
 
-  private void search() throws IOException, InterruptedException {
-    System.out.println("    The first trial warms up the members, and does not count.");
-    var _ = trial(options.firstNodes());
-    List<Trial> held = new ArrayList<>();
-    figures.add("largest cluster", "nodes", RateSearch.highest(options.firstNodes(), nodes -> holds(nodes, held)));
-    if (!held.isEmpty()) {
-      add(held.getLast());
-    }
-  }
-
-  /// Other work on the machine can spoil a trial, so a size has a second try, unless most writes were too slow.
-  private boolean holds(int nodes, List<Trial> held) throws IOException, InterruptedException {
-    for (int i = 0; i < TRIES; i++) {
-      Trial trial = trial(nodes);
-      if (trial.holds()) {
-        held.add(trial);
-        return true;
-      }
-      if (trial.period().writes().millisAt(50) >= P99_MILLIS_MAX) {
-        return false;
-      }
-    }
-    return false;
-  }
-
-  private Trial trial(int nodes) throws IOException, InterruptedException {
-    long begun = System.nanoTime();
-    long revision = prepare(nodes);
-    double loadSeconds = (System.nanoTime() - begun) / 1e9;
-    Trial trial = play(nodes, revision);
-    System.out.printf(
-        "    %,7d nodes %s: p99 of writes %.1f ms, of watches %.1f ms; CPU %.2f, generator %.2f; loaded in %.0f s%s%n",
-        nodes,
-        trial.holds() ? "hold" : "do not hold",
-        trial.period().writes().millisAt(99),
-        trial.period().deliveries().millisAt(99),
-        trial.usage().memberCpuSeconds(),
-        trial.usage().ownCpuSeconds(),
-        loadSeconds,
-        trial.results().failures() == 0 ? "" : "; " + trial.results().firstFailure());
-    return trial;
-  }
-
   /// Gives the database the objects of so many nodes, and no history. Returns its revision.
   private long prepare(int nodes) throws IOException {
+    long freeBytes = cluster.freeDiskBytes();
     double neededBytes = DISK_FACTOR * cluster.nodes().size() * nodes * KubeStore.bytesPerNode();
     if (neededBytes > freeBytes) {
       throw new IOException(
@@ -112,8 +51,7 @@ final class KubeRound {
               .formatted(nodes, neededBytes / 1e9, freeBytes / 1e9));
     }
     cluster.findLeader();
-    store.resize(cluster.endpoint(), nodes);
-    cluster.call(Template.DELETE_RANGE, DeleteRangeRequest.newBuilder().setKey(KubeRequests.COMPACT_KEY).build());
+    store.fill(cluster.endpoint(), nodes);
     long revision = cluster.revision();
     cluster.compact(revision);
     return revision;
@@ -135,7 +73,7 @@ final class KubeRound {
       results.beginPeriod();
       Usage usage = Usage.of(cluster).perSecondSince(before);
       long resident = cluster.largest(Node::residentBytes);
-      return new Trial(nodes, results, period, usage, resident, cluster.largest(Node::anonymousBytes));
+      return new Trial(results, period, usage, resident, cluster.largest(Node::anonymousBytes));
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.kvorum.bench.kubernetes;
 
-import dev.kvorum.api.etcdserverpb.DeleteRangeRequest;
 import dev.kvorum.api.etcdserverpb.TxnRequest;
 import dev.kvorum.bench.grpc.Endpoint;
 import dev.kvorum.bench.load.Batch;
@@ -19,7 +18,6 @@ import java.util.stream.Stream;
 final class KubeStore {
   private static final int TXN_BYTES_MAX = 100_000;
   private static final int TXN_PUTS_MAX = 100;
-  private static final int DELETED_KEYS_MAX = 3_000;
   private static final long WORK_SECONDS_MAX = MeasuredCluster.WORK_LIMIT.toSeconds();
 
   private final Map<KubeResource, KubeObjects> objects = new EnumMap<>(KubeResource.class);
@@ -39,16 +37,14 @@ final class KubeStore {
     return Stream.of(KubeResource.values()).mapToLong(each -> (long) each.perNode() * each.meanBytes()).sum();
   }
 
-  /// Adds or deletes objects until the database has those of so many nodes, and no event. Also writes the objects
-  /// again whose state a failed request has left unknown.
-  void resize(Endpoint member, int nodes) throws IOException {
+  /// Writes the objects of so many nodes into an empty database.
+  void fill(Endpoint member, int nodes) throws IOException {
     for (KubeObjects each : objects.values()) {
-      resize(member, each, nodes * each.resource().perNode());
+      growTo(member, each, nodes * each.resource().perNode());
     }
   }
 
-  private static void resize(Endpoint member, KubeObjects objects, int count) throws IOException {
-    deleteFrom(member, objects, count);
+  private static void growTo(Endpoint member, KubeObjects objects, int count) throws IOException {
     objects.resize(count);
     put(member, objects, objects.takenSlots());
   }
@@ -56,21 +52,8 @@ final class KubeStore {
   /// Adds pods with values of this size in all. Then writes one pod in `stride` again.
   void addPods(Endpoint member, long bytes, int stride) throws IOException {
     KubeObjects pods = of(KubeResource.PODS);
-    resize(member, pods, pods.count() + (int) (bytes / KubeResource.PODS.meanBytes()));
+    growTo(member, pods, pods.count() + (int) (bytes / KubeResource.PODS.meanBytes()));
     put(member, pods, IntStream.iterate(0, slot -> slot < pods.count(), slot -> slot + stride).toArray());
-  }
-
-  private static void deleteFrom(Endpoint member, KubeObjects objects, int first) throws IOException {
-    KubeResource resource = objects.resource();
-    int calls = Math.ceilDiv(Math.max(0, objects.count() - first), DELETED_KEYS_MAX);
-    IntFunction<Template> requests =
-        index -> {
-          int from = first + index * DELETED_KEYS_MAX;
-          DeleteRangeRequest.Builder span = DeleteRangeRequest.newBuilder().setKey(resource.key(from, 0));
-          span.setRangeEnd(resource.key(from + DELETED_KEYS_MAX, 0));
-          return Template.fixed(Template.DELETE_RANGE, span.build());
-        };
-    Batch.run(member, 1, 1, calls, WORK_SECONDS_MAX, requests);
   }
 
   private static void put(Endpoint member, KubeObjects objects, int[] slots) throws IOException {

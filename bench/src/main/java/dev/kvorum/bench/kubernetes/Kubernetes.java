@@ -10,23 +10,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /// `bench/run kubernetes`: three members with mutual TLS under the traffic of three API servers. See [KubeRound].
-///
-/// @param nodes of the only trial; 0 for a search
-/// @param firstNodes of the first trial of a search
-/// @param warmupSeconds before each trial
-public record Kubernetes(int nodes, int firstNodes, int warmupSeconds, int seconds, int rounds, Sides sides)
-    implements Command {
+public record Kubernetes(int nodes, int warmupSeconds, int seconds, int rounds, Sides sides) implements Command {
   static final int MEMBERS = 3;
   static final int NODES_MIN = 50;
   static final int NODES_MAX = 1_000_000;
   static final Duration COMPACTION_INTERVAL = Duration.ofMinutes(5);
 
   public static Kubernetes parse(Path root, Arguments arguments) {
-    int nodes = arguments.number("--nodes", 0, NODES_MIN, NODES_MAX);
     return new Kubernetes(
-        nodes,
-        nodes == 0 ? arguments.number("--from", 1_000, NODES_MIN, NODES_MAX) : 0,
-        arguments.number("--warmup", nodes == 0 ? 8 : 30, 3, 3_600),
+        arguments.number("--nodes", 1_000, NODES_MIN, NODES_MAX),
+        arguments.number("--warmup", 30, 3, 3_600),
         arguments.number("--seconds", 20, 5, 86_400),
         arguments.number("--rounds", 1, 1, 100),
         Sides.parse(root, arguments));
