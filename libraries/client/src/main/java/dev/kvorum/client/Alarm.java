@@ -1,14 +1,14 @@
 package dev.kvorum.client;
 
-/// Something wrong with a member that stops or limits writing.
+/// A problem of a member that stops or limits writes.
 ///
-/// @param member its id
+/// @param member the member's ID
 public record Alarm(long member, Kind kind) {
   /// What is wrong.
   public enum Kind {
-    /// Its database has grown to its quota.
+    /// The member's database has reached its quota.
     NOSPACE,
-    /// Its data differ from the others'.
+    /// The member's data differs from that of the other members.
     CORRUPT
   }
 }

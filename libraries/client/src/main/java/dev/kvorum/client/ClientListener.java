@@ -41,7 +41,8 @@ public interface ClientListener {
   /// An attempt to connect has failed. The client tries again.
   default void onConnectFailed(String endpoint, String reason) {}
 
-  /// A kept lease is in doubt, is renewed after a doubt, or is lost. Closing a lease is not reported.
+  /// The state of a lease from [Leases#keep(Duration)] or [Leases#keep(long)] has changed. Closing a lease is not
+  /// reported.
   default void onLeaseChanged(long id, Lease.Hold hold) {}
 
   /// This many events were dropped since the last call of this method, because the listener was too slow.

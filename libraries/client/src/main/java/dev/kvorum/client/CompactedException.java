@@ -25,7 +25,7 @@ public sealed class CompactedException extends NotDoneException permits Restored
     return wantedRevision;
   }
 
-  /// The oldest that can still be watched from; 0 in a [RestoredException].
+  /// The oldest revision from which a watch can still start; 0 in a [RestoredException].
   public long compactRevision() {
     return compactRevision;
   }

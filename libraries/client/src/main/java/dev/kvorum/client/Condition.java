@@ -1,6 +1,7 @@
 package dev.kvorum.client;
 
-/// What a [Txn] asks of a key, or of each key in a range. A key that does not exist has version, revisions and lease 0.
+/// A comparison that a [Txn] makes on a key, or on each key in a range. The version, revisions and lease of a key that
+/// does not exist are 0.
 ///
 /// @param operand what `subject` is compared with: a [Bytes] for the value, else a [Long]
 public record Condition(KeyRange range, Subject subject, Relation relation, Object operand) {

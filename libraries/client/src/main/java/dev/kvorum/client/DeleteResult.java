@@ -2,8 +2,8 @@ package dev.kvorum.client;
 
 import java.util.List;
 
-/// @param deleted how many keys there were to delete
-/// @param previous what they were, if asked for
+/// @param deleted the number of deleted keys
+/// @param previous the deleted keys and values, if requested with [Delete#withPrevious]
 public record DeleteResult(long revision, long deleted, List<KeyValue> previous) implements Result {
   public DeleteResult {
     previous = List.copyOf(previous);

@@ -19,8 +19,8 @@ public final class Election {
 
   /// Waits until this candidate leads.
   ///
-  /// @param value what observers are told, such as an address
-  /// @throws LeaseLostException when the lease ends before, or the candidate's key is deleted
+  /// @param value the value that observers see while this candidate leads, such as an address
+  /// @throws LeaseLostException if the lease ends during the wait, or the candidate's key is deleted
   /// @throws ForeignKeyException when an ordinary key under the election's prefix blocks the election
   public Leadership campaign(Lease lease, String value) throws InterruptedException {
     Optional<Leadership> won = Optional.empty();

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/// A client of an etcd cluster, theirs or ours. Make one, share it among all threads, and close it at the end.
+/// A client of an etcd or Kvorum cluster. Create one client, share it among all threads, and close it at the end.
 /// Callbacks run with the context class loader of the thread that has created the client.
 ///
 /// ```java
@@ -29,7 +29,7 @@ public final class Etcd implements AutoCloseable {
     this.isView = isView;
   }
 
-  /// @param endpoints of one member or several: `host:port`, or URLs
+  /// @param endpoints the addresses of one or more members, each as `host:port` or as a URL
   public static Etcd connect(String... endpoints) {
     return connect(Settings.of(endpoints));
   }
@@ -51,14 +51,15 @@ public final class Etcd implements AutoCloseable {
     return new Etcd(requests, new Watches(requests), false);
   }
 
-  /// Creates a client on existing calls, which the application may also use directly. Closing the client closes them.
+  /// Creates a client on an existing gRPC transport, which the application may also use directly. Closing the client
+  /// closes `calls`.
   ///
   /// @param patience the timeout of each request, including its retries
   public static Etcd over(Calls calls, Duration patience) {
     return over(calls, Scheduler.REAL, patience);
   }
 
-  /// The same with another clock and other threads.
+  /// Like [#over(Calls, Duration)], with the clock and the threads of `scheduler`.
   public static Etcd over(Calls calls, Scheduler scheduler, Duration patience) {
     Requests requests = new Requests(calls, new ApplicationScheduler(scheduler), patience);
     return new Etcd(requests, new Watches(requests), false);
@@ -104,12 +105,12 @@ public final class Etcd implements AutoCloseable {
     return new Keys(requests);
   }
 
-  /// Watches from now on: when this returns, nothing is missed any more.
+  /// Starts a watch on `range`. The watch delivers every change that is made after this method returns.
   public Watch watch(KeyRange range) {
     return watch(WatchRequest.of(range));
   }
 
-  /// @throws RequestException when no server takes it on, or none in time
+  /// @throws RequestException if the server refuses the watch, or no server confirms it within the timeout
   public Watch watch(WatchRequest request) {
     return watches.open(requests.namespace(), request, requests.patience());
   }
@@ -129,10 +130,11 @@ public final class Etcd implements AutoCloseable {
   /// Waits until the lock is held.
   ///
   /// @param name the lock owns all keys that begin with the name and a slash, so store no data there
-  /// @param lease with which it is lost; it can hold each lock once. While it is in doubt, the wait goes on.
+  /// @param lease the lease of the lock's key. The lock is lost when the lease ends. A lease cannot hold or wait for
+  ///     the same lock twice at a time. While the lease is [Lease.Hold#DOUBTFUL], the wait continues.
   /// @throws ForeignKeyException when an ordinary key under the lock's prefix blocks the lock
-  /// @throws LeaseLostException when the lease ends before, or the waiter's key is deleted
-  /// @throws RequestException when the cluster does not answer in time at the start; a waiter outlasts an outage
+  /// @throws LeaseLostException if the lease ends during the wait, or the waiter's key is deleted
+  /// @throws RequestException if the cluster does not answer in time at the start; a later outage does not end the wait
   public Lock lock(String name, Lease lease) throws InterruptedException {
     Optional<Lock> lock = Optional.empty();
     while (lock.isEmpty()) {
@@ -146,7 +148,7 @@ public final class Etcd implements AutoCloseable {
     return tryLock(LockRequest.exclusive(name), lease, patience);
   }
 
-  /// The same for a read lock, a write lock or a permit of a semaphore.
+  /// Like [#tryLock(String, Lease, Duration)], for a read lock, a write lock or a permit of a semaphore.
   public Optional<Lock> tryLock(LockRequest request, Lease lease, Duration timeout) throws InterruptedException {
     return Optional.ofNullable(Place.await(keys(), watches, lease, request, timeout)).map(Lock::new);
   }

@@ -4,10 +4,11 @@ import org.jspecify.annotations.Nullable;
 
 /// One key that was written or deleted.
 ///
-/// @param keyValue as it is since; of a deleted key, key and revision alone
-/// @param previous as it was before, if asked for and still known
+/// @param keyValue the key and value after the change; for a deletion, only the key and the mod revision are set
+/// @param previous the key and value before the change, if requested with [WatchRequest#withPrevious]; null if the key
+///     is new or its previous revision was compacted
 public record Event(Kind kind, KeyValue keyValue, @Nullable KeyValue previous) {
-  /// What was done to it.
+  /// Whether the key was written or deleted.
   public enum Kind {
     PUT,
     DELETE

@@ -6,15 +6,15 @@ package dev.kvorum.client;
 /// Get.prefix("jobs/").orderedBy(Get.Order.MOD_REVISION).descending().limit(10)
 /// ```
 ///
-/// @param limit how many at most; 0 for all
-/// @param revision at which to look; 0 for the present
-/// @param window which revisions keys must have to be told
-/// @param stale whether any member may answer by itself: faster, and possibly from the past
+/// @param limit the maximum number of keys to return; 0 for no limit
+/// @param revision the revision to read at; 0 for the current revision
+/// @param window the bounds on the mod and create revisions of the returned keys
+/// @param stale whether the read is serializable instead of linearizable; see [#possiblyStale]
 public record Get(
     KeyRange range, long limit, long revision, Order order, boolean isDescending, Detail detail, Window window,
     boolean stale)
     implements Operation<GetResult> {
-  /// By what keys are ordered.
+  /// The field by which the keys are sorted.
   public enum Order {
     KEY,
     VERSION,
@@ -31,7 +31,7 @@ public record Get(
     COUNT
   }
 
-  /// Bounds of revisions, both included; 0 for none.
+  /// Inclusive bounds on the mod revision and the create revision of a key. A value of 0 means no bound.
   public record Window(long minMod, long maxMod, long minCreate, long maxCreate) {
     public static final Window ANY = new Window(0, 0, 0, 0);
   }
@@ -72,7 +72,7 @@ public record Get(
     return new Get(range, limit, revision, order, isDescending, detail, revisions, stale);
   }
 
-  /// Lets any member answer by itself, even one that lags behind.
+  /// Makes the read serializable: a member answers from its local data. This is faster, but the data may be outdated.
   public Get possiblyStale() {
     return new Get(range, limit, revision, order, isDescending, detail, window, true);
   }

@@ -5,8 +5,8 @@ import java.util.Optional;
 
 /// Keys that were found.
 ///
-/// @param count how many the range has, whatever the limit
-/// @param more whether the limit left some out
+/// @param count the number of keys in the range, regardless of the limit
+/// @param more whether keys were omitted because of the limit
 public record GetResult(long revision, List<KeyValue> keyValues, long count, boolean more) implements Result {
   public GetResult {
     keyValues = List.copyOf(keyValues);

@@ -2,10 +2,11 @@ package dev.kvorum.client;
 
 import java.util.Arrays;
 
-/// One key, or all keys between two.
+/// A single key or a range of keys.
 ///
-/// @param key the first
-/// @param end the first behind the range, as etcd has it: empty for `key` alone, a zero byte for no end
+/// @param key the start of the range, inclusive
+/// @param end the end of the range, exclusive, as in etcd's `range_end`: empty for only `key`, or a zero byte for no
+///     upper bound
 public record KeyRange(Bytes key, Bytes end) {
   private static final Bytes ZERO = Bytes.of((byte) 0);
 
@@ -17,7 +18,7 @@ public record KeyRange(Bytes key, Bytes end) {
     return of(Bytes.of(key));
   }
 
-  /// From `from` on, up to and without `to`.
+  /// The keys between `from`, inclusive, and `to`, exclusive.
   public static KeyRange between(Bytes from, Bytes to) {
     if (to.isEmpty()) {
       throw new IllegalArgumentException("a range ends at a key; use from() for one without end");
@@ -38,7 +39,7 @@ public record KeyRange(Bytes key, Bytes end) {
     return from(Bytes.of(key));
   }
 
-  /// All keys that begin so.
+  /// All keys that begin with `prefix`.
   public static KeyRange prefix(Bytes prefix) {
     byte[] end = prefix.toByteArray();
     for (int last = end.length - 1; last >= 0; last--) {

@@ -29,13 +29,13 @@ public final class Keys {
     return within(Settings.checkedTimeout(timeout));
   }
 
-  /// The same with another timeout.
+  /// A view with another timeout for each request, like [#withTimeout].
   public Keys within(Duration patience) {
     return new Keys(requests.within(patience));
   }
 
-  /// The same, but writes are retried until a response arrives, and so may be applied twice. Use it for keys that only
-  /// this client writes, and for transactions whose conditions can hold only once.
+  /// A view that retries writes until a response arrives or the timeout ends, so a write may be applied more than once.
+  /// Use it for keys that only this client writes, and for transactions whose conditions can hold only once.
   public Keys repeating() {
     return new Keys(requests.repeatingWrites());
   }

@@ -2,7 +2,7 @@ package dev.kvorum.client;
 
 import java.util.concurrent.CompletableFuture;
 
-/// The lead, won in an [Election] and lost in the same ways as a [Lock].
+/// The leadership that a candidate has won in an [Election]. It is lost in the same ways as a [Lock].
 public final class Leadership implements AutoCloseable {
   private final Place place;
 
@@ -15,7 +15,7 @@ public final class Leadership implements AutoCloseable {
     return place.isHeld();
   }
 
-  /// Done when [#isHeld] becomes false, also by [#close]. [Lock#lost] describes when and on which thread.
+  /// A future that completes when [#isHeld] becomes false, including by [#close]. See [Lock#lost] for details.
   public CompletableFuture<Void> lost() {
     return place.lost();
   }
@@ -27,12 +27,13 @@ public final class Leadership implements AutoCloseable {
     place.proclaim(Bytes.of(value));
   }
 
-  /// For a [Txn] that only the leader may do. A condition that is obtained after the loss never holds.
+  /// A condition that lets a [Txn] succeed only while this candidate leads. A condition that is obtained after the
+  /// leadership was lost never holds.
   public Condition isMine() {
     return place.isMine();
   }
 
-  /// At which the campaign began; that of a later leader is higher.
+  /// The create revision of this candidate's key. A later leader has a higher revision.
   public long revision() {
     return place.revision();
   }
@@ -43,7 +44,8 @@ public final class Leadership implements AutoCloseable {
 
   /// Resigns: the next candidate leads. An interrupt that is pending does not prevent that, and stays pending.
   ///
-  /// @throws RequestException when the cluster does not answer: the lead is free once the lease has ended
+  /// @throws RequestException if the cluster does not answer; the next candidate leads at the latest when the lease
+  ///     ends
   @Override
   public void close() {
     place.close();

@@ -18,24 +18,24 @@ import org.jspecify.annotations.Nullable;
 
 /// A lease that is kept alive until it is closed.
 ///
-/// It is renewed after each third of its time. A renewal that fails is tried again at once, with another member: it
-/// takes an outage as long as two thirds of that time before there is [Hold#DOUBTFUL] anything. Even then the cluster
-/// may still have the lease, since it counts no time in which it had no leader; so this goes on asking until the
-/// cluster answers, with the lease or without. Nothing else ends it.
+/// The client renews the lease after each third of its time to live (TTL). A failed renewal is retried after a short
+/// pause. The lease becomes [Hold#DOUBTFUL] only after renewals have failed for nearly two thirds of the TTL. The lease
+/// may still exist then, because leases do not expire while the cluster has no leader. So the client keeps retrying
+/// until the cluster renews the lease or reports that it has ended.
 ///
-/// Time is counted from before each question, so that doubt comes here before the cluster can end the lease. A machine
-/// that was suspended learns of it with the first answer.
+/// The client counts the TTL from just before it sends a renewal, so the lease becomes doubtful before it can expire in
+/// the cluster. If the client's machine was suspended, the client learns of an expiry from the next response.
 ///
 /// Renewals and listeners run on the client's own threads. A busy common pool or a listener that blocks delays neither.
 public final class Lease implements AutoCloseable {
   /// How certain it is that the lease still exists.
   public enum Hold {
-    /// It does.
+    /// The lease was granted or renewed recently enough that it cannot have expired.
     SURE,
-    /// It could not be renewed for nearly its whole time to live. It may have ended, and its locks may have other
-    /// holders by now.
+    /// The lease could not be renewed for nearly its whole time to live. It may have expired, and its locks may have
+    /// other holders by now.
     DOUBTFUL,
-    /// It has ended, here by [#close] or there.
+    /// The lease has expired or was revoked, or the client has stopped renewing it, as after [Lease#close].
     LOST
   }
 
@@ -80,7 +80,7 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /// As it is at this moment, by the clock; [#onChange] may say so a moment later.
+  /// The current state of the lease. The listeners of [#onChange] may learn of a change slightly later.
   public Hold hold() {
     synchronized (lock) {
       if (sureNanos() <= 0) {
@@ -207,7 +207,9 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /// Renews it no more, and leaves it to its time. @return whether it stood
+  /// Stops renewing the lease without revoking it. The lease expires when its time to live ends.
+  ///
+  /// @return false if the lease was already [Hold#LOST]
   public boolean abandon() {
     return change(Hold.LOST);
   }

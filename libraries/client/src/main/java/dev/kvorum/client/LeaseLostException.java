@@ -2,8 +2,8 @@ package dev.kvorum.client;
 
 import dev.kvorum.api.EtcdError;
 
-/// A lease has ended, and with it the keys that hung on it, such as a place in the queue for a lock. Also
-/// thrown when only that place is lost, because its key was deleted.
+/// A lease has ended, which deletes its keys, such as the key of a waiter for a lock. Also thrown if the lease still
+/// exists, but its key in a lock or an election was deleted.
 public final class LeaseLostException extends NotDoneException {
   private static final long serialVersionUID = 1L;
 

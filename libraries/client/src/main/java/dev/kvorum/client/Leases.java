@@ -23,7 +23,7 @@ public final class Leases {
 
   /// Grants a lease and keeps it alive until it is closed.
   ///
-  /// @param ttl how long it outlives this client, in whole seconds; the cluster may give more
+  /// @param ttl the time to live after each renewal, in whole seconds; the cluster may grant a longer one
   public Lease keep(Duration ttl) {
     long askedNanos = requests.scheduler().nanos();
     Granted granted = grant(ttl);
@@ -32,7 +32,7 @@ public final class Leases {
 
   /// Keeps alive a lease that exists.
   ///
-  /// @throws LeaseLostException when it does not
+  /// @throws LeaseLostException if the lease does not exist
   public Lease keep(long id) {
     long askedNanos = requests.scheduler().nanos();
     return new Lease(requests, id, renew(id).toNanos(), askedNanos);
@@ -61,9 +61,10 @@ public final class Leases {
             }));
   }
 
-  /// Renews it once. @return for how long
+  /// Renews a lease once.
   ///
-  /// @throws LeaseLostException when it has ended
+  /// @return the time to live after the renewal
+  /// @throws LeaseLostException if the lease does not exist
   public Duration renew(long id) {
     Duration left =
         requests.await(
@@ -78,7 +79,7 @@ public final class Leases {
     return left;
   }
 
-  /// Ends it, and deletes its keys. No harm is done when it has ended before a repeated request comes.
+  /// Revokes a lease and deletes its keys. If a retry after a lost response finds no lease, the call succeeds.
   public void revoke(long id) {
     byte[] message = Request.withNumber(Pb.LeaseRevokeRequest.ID, id);
     requests.await(
@@ -102,7 +103,7 @@ public final class Leases {
             }));
   }
 
-  /// The ids of all there are.
+  /// The IDs of all leases in the cluster.
   public List<Long> list() {
     return requests.await(
         Request.of(Effect.READ, "etcdserverpb.Lease/LeaseLeases", new byte[0], Leases::ids));
@@ -116,14 +117,14 @@ public final class Leases {
     return ids;
   }
 
-  /// @param ttl which may be more than was asked for
+  /// @param ttl the granted time to live, which may be longer than requested
   public record Granted(long id, Duration ttl) {}
 
   /// The state of a lease.
   ///
-  /// @param left negative when there is no such lease
+  /// @param left the remaining time to live; negative if the lease does not exist
   /// @param granted the TTL after each renewal
-  /// @param keys that end with it; in a namespace, only the keys inside
+  /// @param keys the keys that are attached to the lease; in a namespace, only the keys of that namespace
   public record State(long id, Duration left, Duration granted, List<Bytes> keys) {}
 
   /// What the answers of the lease service share: id and time to live have the same numbers in all of them.

@@ -20,11 +20,12 @@ public final class Lock implements AutoCloseable {
     return place.isHeld();
   }
 
-  /// Done when [#isHeld] becomes false, also by [#close].
+  /// A future that completes when [#isHeld] becomes false, including by [#close].
   ///
-  /// If the lease cannot be renewed, this is before the cluster can give the lock to another client. A deleted key, a
-  /// revoked lease or a restore frees the lock at once, so the report follows: normally within one round trip. If the
-  /// client's watch is silent, a read finds the loss. That read is made every third of the TTL, and at least every 5 s.
+  /// If the lease cannot be renewed, the future completes before the cluster can give the lock to another client. A
+  /// deleted key, a revoked lease or a restore frees the lock at once, so the future completes afterwards, normally
+  /// within one round trip. If the client's watch reports nothing, a periodic read detects the loss. That read is made
+  /// every third of the TTL, and at least every 5 seconds.
   ///
   /// Each call returns a new future, whose callbacks may block. The lock keeps each future (some 30 bytes), so poll
   /// [#isHeld] or one future, not this method.
@@ -32,12 +33,13 @@ public final class Lock implements AutoCloseable {
     return place.lost();
   }
 
-  /// For a [Txn] that only the holder may do. A condition that is obtained after the loss never holds.
+  /// A condition that lets a [Txn] succeed only while this lock is held. A condition that is obtained after the lock
+  /// was lost never holds.
   public Condition isMine() {
     return place.isMine();
   }
 
-  /// At which its place in the queue was taken.
+  /// The create revision of the lock's key, which can be used as a fencing token.
   public long revision() {
     return place.revision();
   }
@@ -48,7 +50,7 @@ public final class Lock implements AutoCloseable {
 
   /// Releases the lock. An interrupt that is pending does not prevent the release, and stays pending.
   ///
-  /// @throws RequestException when the cluster does not answer: the client tries on for as long as the lease lives
+  /// @throws RequestException if the cluster does not answer; the client keeps retrying until the lease ends
   @Override
   public void close() {
     place.close();

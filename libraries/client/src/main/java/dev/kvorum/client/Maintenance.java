@@ -27,7 +27,7 @@ public final class Maintenance {
     this.requests = requests;
   }
 
-  /// The same with another timeout. The duration of a defragmentation grows with the database.
+  /// A view with another timeout for each request. The duration of a defragmentation grows with the database.
   public Maintenance within(Duration patience) {
     return new Maintenance(requests.within(patience));
   }
@@ -72,26 +72,27 @@ public final class Maintenance {
     return requests.await(Request.of(Effect.READ, SERVICE + "Status", new byte[0], Status::read));
   }
 
-  /// Gives the space of free pages back to the file system. An etcd does not serve meanwhile.
+  /// Returns the space of free pages to the file system. An etcd member serves no requests during defragmentation.
   public void defragment() {
     requests.await(Request.of(Effect.REPEATABLE, SERVICE + "Defragment", new byte[0], in -> true));
   }
 
-  /// Hands the lead over. Only the leader does that.
+  /// Transfers the Raft leadership to another member. The request must be sent to the current leader.
   ///
-  /// @param to a voter's id
+  /// @param to the ID of a voting member
   public void moveLeader(long to) {
     byte[] message = Request.withNumber(Pb.MoveLeaderRequest.TARGET_ID, to);
     requests.await(Request.of(Effect.ONCE, SERVICE + "MoveLeader", message, in -> true));
   }
 
-  /// A hash over all keys as of `revision`, or of now with 0: members that have the same keys have the same.
+  /// A hash of all keys and their history up to `revision`; 0 means the current revision. Members with the same data
+  /// and the same compact revision return the same hash.
   public KeysHash hashKeys(long revision) {
     byte[] message = Request.withNumber(Pb.HashKVRequest.REVISION, revision);
     return requests.await(Request.of(Effect.READ, SERVICE + "HashKV", message, KeysHash::read));
   }
 
-  /// @param compactRevision from which on revisions are in it
+  /// @param compactRevision the revision of the last compaction, where the hashed history begins
   public record KeysHash(int hash, long revision, long compactRevision) {
     private static KeysHash read(ProtoReader in) throws WireFormatException {
       long hash = 0;
@@ -110,10 +111,10 @@ public final class Maintenance {
   }
 
   /// Writes the member's whole database to `out`, in the form that `etcdutl snapshot restore` takes: its last 32 bytes
-  /// are a checksum of all others. What was written is whole only if this returns.
+  /// are a checksum of the preceding bytes. The snapshot is complete only if this method returns normally.
   ///
-  /// @return how many bytes it is
-  /// @throws IOException as `out` does
+  /// @return the number of bytes written
+  /// @throws IOException if writing to `out` fails
   /// @throws NotDoneException when the stream ends early, or is silent for longer than the timeout
   public long snapshot(OutputStream out) throws IOException, InterruptedException {
     long bytes = 0;

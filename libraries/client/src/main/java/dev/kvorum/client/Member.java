@@ -13,7 +13,7 @@ public record Member(long id, String name, List<String> peerUrls, List<String> c
     clientUrls = List.copyOf(clientUrls);
   }
 
-  /// As etcd prints ids.
+  /// The member's ID in hexadecimal, as etcd prints it.
   public String hexId() {
     return Long.toHexString(id);
   }

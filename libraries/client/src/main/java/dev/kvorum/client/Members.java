@@ -24,14 +24,14 @@ public final class Members {
         Request.of(Effect.READ, "etcdserverpb.Cluster/MemberList", out.toByteArray(), Members::members));
   }
 
-  /// Adds a voter, which is to be started with the cluster as it is then.
+  /// Adds a voting member. Start it afterwards with an `--initial-cluster` that lists all members, including itself.
   ///
-  /// @return the new one
+  /// @return the new member
   public Member add(List<String> peerUrls) {
     return add(peerUrls, false);
   }
 
-  /// Adds one without a vote, to be promoted once it has caught up.
+  /// Adds a learner, which is a member that does not vote. Call [#promote] once it has caught up with the leader.
   public Member addLearner(List<String> peerUrls) {
     return add(peerUrls, true);
   }
@@ -44,14 +44,15 @@ public final class Members {
         Request.of(Effect.ONCE, "etcdserverpb.Cluster/MemberAdd", out.toByteArray(), Members::added));
   }
 
-  /// @return those that are left
+  /// @return the remaining members
   public List<Member> remove(long id) {
     return change("MemberRemove", Request.withNumber(Pb.MemberRemoveRequest.ID, id));
   }
 
-  /// Gives a member other URLs for its peers.
+  /// Replaces the peer URLs of a member.
   ///
-  /// @throws IllegalArgumentException for none, or a wrong one: etcd would take it, and its other members crash
+  /// @throws IllegalArgumentException if the list is empty or a URL is invalid. etcd would accept such a list, and its
+  ///     other members would crash.
   public List<Member> update(long id, List<String> peerUrls) {
     if (!PeerUrlSyntax.areValid(peerUrls)) {
       throw new IllegalArgumentException("invalid peer URLs: " + peerUrls);
@@ -62,7 +63,7 @@ public final class Members {
     return change("MemberUpdate", out.toByteArray());
   }
 
-  /// Gives a learner its vote.
+  /// Promotes a learner to a voting member.
   public List<Member> promote(long id) {
     return change("MemberPromote", Request.withNumber(Pb.MemberPromoteRequest.ID, id));
   }

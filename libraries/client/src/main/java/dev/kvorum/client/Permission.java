@@ -2,7 +2,7 @@ package dev.kvorum.client;
 
 /// What a role may do with some keys.
 public record Permission(Access access, KeyRange range) {
-  /// How it may use them.
+  /// The kind of access that a permission grants.
   public enum Access {
     READ,
     WRITE,

@@ -4,5 +4,5 @@ import org.jspecify.annotations.Nullable;
 
 /// A key was written.
 ///
-/// @param previous what it was before, if asked for; null also when it is new
+/// @param previous the key and value before the write; null if the key is new or [Put#withPrevious] was not used
 public record PutResult(long revision, @Nullable KeyValue previous) implements Result {}

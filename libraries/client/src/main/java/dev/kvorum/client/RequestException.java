@@ -27,7 +27,7 @@ public abstract sealed class RequestException extends RuntimeException
     return text;
   }
 
-  /// Which of etcd's own refusals it is; null for all others.
+  /// The etcd error that matches [#text]; null if the text is not that of a known etcd error.
   public @Nullable EtcdError error() {
     return EtcdError.typedByMessage(text);
   }

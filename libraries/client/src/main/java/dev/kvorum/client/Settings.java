@@ -57,7 +57,7 @@ public record Settings(
     return user(() -> name, password);
   }
 
-  /// The same for a rotation that also changes the user.
+  /// Like [#user(String, Supplier)], for credentials whose user name also changes.
   public Settings user(Supplier<String> name, Supplier<String> password) {
     Objects.requireNonNull(name, "name");
     Objects.requireNonNull(password, "password");

@@ -8,12 +8,12 @@ import java.util.List;
 
 /// The status of one member.
 ///
-/// @param member its id
+/// @param member the member's ID
 /// @param leader the id of the leader that it follows; 0 for none
 /// @param raftIndex of the last entry in its log
-/// @param databaseBytes on disk
-/// @param databaseBytesInUse without free pages
-/// @param quotaBytes which the database may take; 0 where the server does not say
+/// @param databaseBytes the size of the database on disk
+/// @param databaseBytesInUse the size of the database without its free pages
+/// @param quotaBytes the size limit of the database; 0 if the server does not report it
 public record Status(
     long member,
     String version,

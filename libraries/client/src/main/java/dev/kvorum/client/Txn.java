@@ -22,7 +22,7 @@ public record Txn(List<Condition> conditions, List<Operation<?>> success, List<O
     return new Txn(List.of(conditions), List.of(), List.of());
   }
 
-  /// All of these, without a condition.
+  /// A transaction that runs all `operations` without a condition.
   public static Txn of(Operation<?>... operations) {
     return when().then(operations);
   }

@@ -11,7 +11,7 @@ public record TxnResult(long revision, boolean succeeded, List<Result> results) 
     results = List.copyOf(results);
   }
 
-  /// What the `index`th operation read, which was a [Get].
+  /// The result of the operation at `index` in the branch that was taken. That operation must be a [Get].
   public GetResult got(int index) {
     return (GetResult) results.get(index);
   }

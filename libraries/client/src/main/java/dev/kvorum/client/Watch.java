@@ -75,7 +75,9 @@ public final class Watch implements AutoCloseable {
     return next;
   }
 
-  /// The same for at most `patience`. @return null when nothing came
+  /// Like [#next()], but waits for at most `patience`.
+  ///
+  /// @return null if no changes arrived in that time
   public @Nullable Changes next(Duration patience) throws InterruptedException {
     await(() -> !waiting.isEmpty(), patience);
     return poll();

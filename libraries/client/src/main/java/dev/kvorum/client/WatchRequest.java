@@ -2,9 +2,10 @@ package dev.kvorum.client;
 
 /// What to watch.
 ///
-/// @param revision the first to deliver; 0 for the next one
+/// @param revision the first revision to deliver; 0 to start after the current revision
 /// @param tellsPrevious whether events include the previous key value
-/// @param tellsProgress whether periodic changes without events report the current revision
+/// @param tellsProgress whether the watch delivers progress notifications: periodic [Changes] that have the current
+///     revision and no events
 public record WatchRequest(
     KeyRange range, long revision, boolean puts, boolean deletes, boolean tellsPrevious, boolean tellsProgress) {
   public WatchRequest {
