@@ -10,7 +10,7 @@ import java.util.List;
 ///
 /// @param member the member's ID
 /// @param leader the id of the leader that it follows; 0 for none
-/// @param raftIndex of the last entry in its log
+/// @param raftIndex the member's Raft commit index
 /// @param databaseBytes the size of the database on disk
 /// @param databaseBytesInUse the size of the database without its free pages
 /// @param quotaBytes the size limit of the database; 0 if the server does not report it
