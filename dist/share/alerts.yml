@@ -87,7 +87,7 @@ groups:
         expr: increase(kvorum_memory_budget_refusals_total{job=~".*etcd.*"}[10m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} refuses requests for want of memory. Give it more."
+          summary: "{{ $labels.instance }} refuses requests for lack of memory. Raise its memory limit."
       - alert: KvorumClientsDelayed
         # A bulk load waits, too, but not for long. One burst or one election leaves the rates before `for` has passed.
         expr: >-

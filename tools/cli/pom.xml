@@ -19,5 +19,24 @@
       <groupId>dev.kvorum</groupId>
       <artifactId>env-linux</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>testing</artifactId>
+    </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <!-- the tests of ctl and utl use CommandReference -->
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -82,6 +82,13 @@
           <artifactId>embed</artifactId>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>dev.kvorum</groupId>
+          <artifactId>cli</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -24,7 +24,7 @@ import org.springframework.util.StringUtils;
 /// @param password Password of the user.
 /// @param timeout Time limit of a request, including its retries.
 /// @param namespace Prefix that the client adds to all keys, including those of imports and locks.
-/// @param cacheFile Local file that keeps the last imports and instances, for a start while etcd is away.
+/// @param cacheFile Local file that keeps the last imports and instances, for a start while etcd is unavailable.
 @ConfigurationProperties("etcd")
 record EtcdProperties(
     @DefaultValue("localhost:2379") List<String> endpoints,
@@ -39,9 +39,9 @@ record EtcdProperties(
     @DefaultValue Health health,
     @DefaultValue Locks locks,
     @DefaultValue Leader leader) {
-  /// @param bundle Name of an SSL bundle, instead of the PEM files.
-  /// @param caCertificate PEM file or classpath: resource of the trusted certificate authorities.
-  /// @param certificate PEM file or classpath: resource of the client certificate.
+  /// @param bundle Name of an SSL bundle, instead of the PEM files. New connections use a reloaded bundle.
+  /// @param caCertificate PEM file or classpath: resource of the trusted authorities. The default is the system's.
+  /// @param certificate PEM file or classpath: resource of the client certificate. Each new connection reads it.
   /// @param privateKey PEM file or classpath: resource of the key of the client certificate.
   record Ssl(
       @Nullable String bundle,
@@ -54,7 +54,7 @@ record EtcdProperties(
   record KeepAlive(@DefaultValue("10s") String time, @DefaultValue("6s") String timeout) {}
 
   /// @param profileSeparator Text between an imported location and the name of a profile.
-  /// @param format What an imported prefix holds: a key for each property, or one document in the data key.
+  /// @param format What an imported prefix holds: key-value (a key for each property), yaml or properties.
   /// @param dataKey Name of the key with the document, if the format is yaml or properties.
   /// @param failFast Whether the start fails without etcd even if all imports are optional.
   record Config(

@@ -12,17 +12,17 @@ import org.springframework.util.Assert;
 /// The `etcd.discovery.*` properties.
 ///
 /// @param enabled Whether to use etcd for registration and discovery.
-/// @param root Prefix of the keys of all services.
+/// @param root Prefix of the keys of all services. It may be empty.
 /// @param order Position of etcd among several discovery clients. The lowest is asked first.
 /// @param register Whether this application registers itself.
 /// @param failFast Whether the start fails if the application cannot register, except in an outage with a cache file.
-/// @param serviceName Name of this service. The default is spring.application.name.
-/// @param normalizeServiceName Whether to spell that name as Consul does, with a hyphen for all but letters and digits.
-/// @param instanceId ID of this instance within its service. The default is its host and port.
+/// @param serviceName Name of this service, without a slash. The default is spring.application.name.
+/// @param normalizeServiceName Whether to spell the service name as Consul does: my_service becomes my-service.
+/// @param instanceId ID of this instance, unique within its service. The default is its host and port.
 /// @param hostname Host name to register, instead of an IP address.
 /// @param ipAddress IP address to register. The default is server.address, or that of the first network interface.
 /// @param preferIpAddress Whether to register the IP address. The default is true unless a host name is set.
-/// @param port Port to register. The default is that of the web server.
+/// @param port Port to register. The default is that of the web server. Set it to register without a web server.
 /// @param scheme Scheme for calls to this instance, http or https. The default follows server.ssl.
 /// @param instanceZone Zone of this instance. The default is spring.cloud.loadbalancer.zone.
 /// @param metadata Metadata to register.

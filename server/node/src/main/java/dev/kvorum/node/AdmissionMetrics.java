@@ -19,7 +19,7 @@ final class AdmissionMetrics {
     MetricFamily<Gauge> waiting =
         registry.gauges("kvorum_admission_waiting_requests", "Requests that wait for their turn.", "resource");
     MetricFamily<Counter> delayed =
-        registry.counters("kvorum_admission_delayed_total", "Requests that have waited for their turn.", "resource");
+        registry.counters("kvorum_admission_delayed_total", "Requests that waited for a turn or a leader.", "resource");
     MetricFamily<Counter> seconds =
         registry.counters("kvorum_admission_delay_seconds_total", "The sum of the waits that have ended.", "resource");
     MetricFamily<Counter> refused =

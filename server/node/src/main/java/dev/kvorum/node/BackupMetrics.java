@@ -10,10 +10,12 @@ final class BackupMetrics {
 
   static void addTo(MetricsRegistry registry, BackupStatus status, BackupOptions options) {
     registry
-        .gauge("kvorum_backup_lag_seconds", "The age of the newest moment that the backup can restore.")
+        .gauge(
+            "kvorum_backup_lag_seconds",
+            "The time since the backup last held all committed entries. Followers get the value from the leader.")
         .readFrom(() -> status.progress().getLagNanos() / 1e9);
     registry
-        .gauge("kvorum_backup_index", "The last log entry in the backup.")
+        .gauge("kvorum_backup_index", "The index of the last log entry in the backup.")
         .readFrom(() -> (double) status.progress().getIndex());
     registry
         .gauge("kvorum_backup_last_snapshot_timestamp_seconds", "When the newest snapshot was taken; 0 if unknown.")

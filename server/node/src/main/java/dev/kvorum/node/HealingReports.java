@@ -27,7 +27,10 @@ final class HealingReports implements Consumer<HealingEvent> {
   HealingReports(World world, MemberConfig config, MetricsRegistry registry, @Nullable AuditLog audit) {
     this.clock = world.clock();
     this.audit = audit;
-    this.steps = registry.counters("kvorum_healing_steps_total", "What the member found or did by itself.", "step");
+    this.steps =
+        registry.counters(
+            "kvorum_healing_steps_total",
+            "Steps of self-healing. The count restarts when the member heals, so alert on the timestamp.", "step");
     this.lastStep =
         registry.gauges(
             "kvorum_healing_last_step_timestamp_seconds", "When the member last reported a step; 0 for never.", "step");

@@ -19,9 +19,11 @@ final class PlacementMetrics {
   PlacementMetrics(MetricsRegistry registry, Member member) {
     this.member = member;
     this.links =
-        registry.gauges("kvorum_peer_link_up", "Whether another member has answered lately.", "Local", "Remote");
+        registry.gauges(
+            "kvorum_peer_link_up",
+            "Whether the member Remote has answered in the last one and a half election timeouts.", "Local", "Remote");
     MetricFamily<Counter> transfers =
-        registry.counters("kvorum_leader_transfers_total", "The transfers that this member has begun.", "reason");
+        registry.counters("kvorum_leader_transfers_total", "Leader transfers that this member has begun.", "reason");
     for (Reason reason : Reason.values()) {
       transfers.labels(reason.label()).readFrom(() -> member.placement().transfers().getOrDefault(reason, 0L));
     }

@@ -18,7 +18,7 @@ final class CompletionScript {
         fish        @tool@ completion fish | source
         PowerShell  @tool@ completion powershell | Out-String | Invoke-Expression
 
-      For each new one, once:
+      For all future shells:
 
         bash        @tool@ completion bash > /etc/bash_completion.d/@tool@
         zsh         @tool@ completion zsh > "${fpath[1]}/_@tool@"

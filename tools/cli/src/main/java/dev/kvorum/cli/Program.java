@@ -11,7 +11,7 @@ import java.util.Objects;
 ///
 /// `help`, `options`, `completion` and what completion scripts ask are answered here, for tools that list them.
 public final class Program {
-  public static final Command HELP = new Command("help", "[command]", "Tells about a command");
+  public static final Command HELP = new Command("help", "[command]", "Shows the help of a command");
   public static final Command COMPLETION =
       new Command("completion", "[bash|zsh|fish|powershell]", "Writes a script that completes commands by Tab")
           .withDetails(CompletionScript.DETAILS)

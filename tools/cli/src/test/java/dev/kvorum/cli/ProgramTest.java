@@ -99,7 +99,7 @@ class ProgramTest {
         Other commands
           completion  Writes a script that completes commands by Tab
           gather      Gathers
-          help        Tells about a command
+          help        Shows the help of a command
           options     Lists the flags that every command takes
 
         Use "tool [command] --help" for more information about a command.

@@ -13,9 +13,9 @@ final class AuthenticationCommands {
         Command.parent(
             "auth",
             "Turns authentication on and off",
-            new Command("enable", "", "Turns it on; the user root has to be there"),
-            new Command("disable", "", "Turns it off"),
-            new Command("status", "", "Tells whether it is on")),
+            new Command("enable", "", "Enables authentication; the user root must exist"),
+            new Command("disable", "", "Disables authentication"),
+            new Command("status", "", "Shows whether authentication is enabled")),
         user(),
         role());
   }
@@ -29,31 +29,31 @@ final class AuthenticationCommands {
         new Command(
             "add", "<user name or user:password> [options]", "Adds a user", interactive,
             Flag.text("new-user-password", "", "the password"),
-            Flag.truth("no-password", "without a password: for who has a certificate in that name")),
+            Flag.truth("no-password", "add a user who logs in only with a client certificate")),
         new Command("delete", "<user name>", "Deletes a user"),
         new Command(
-            "get", "<user name> [options]", "Tells a user's roles",
-            Flag.truth("detail", "and what each of them may do")),
+            "get", "<user name> [options]", "Shows a user's roles",
+            Flag.truth("detail", "also show the permissions of each role")),
         new Command("list", "", "Lists all users"),
         new Command("passwd", "<user name> [options]", "Changes a user's password", interactive),
-        new Command("grant-role", "<user name> <role name>", "Gives a user a role"),
-        new Command("revoke-role", "<user name> <role name>", "Takes a role from a user"));
+        new Command("grant-role", "<user name> <role name>", "Grants a role to a user"),
+        new Command("revoke-role", "<user name> <role name>", "Revokes a role from a user"));
   }
 
   private static Command role() {
     Flag prefix = Flag.truth("prefix", "all keys that begin with <key>");
-    Flag fromKey = Flag.truth("from-key", "all keys from <key> on, by their bytes");
+    Flag fromKey = Flag.truth("from-key", "all keys from <key> on, in byte order");
     return Command.parent(
         "role",
         "Lists, adds and changes roles",
         new Command("add", "<role name>", "Adds a role"),
         new Command("delete", "<role name>", "Deletes a role"),
-        new Command("get", "<role name>", "Tells what a role may read and write"),
+        new Command("get", "<role name>", "Shows what a role may read and write"),
         new Command("list", "", "Lists all roles"),
         new Command(
             "grant-permission", "[options] <role name> <permission type> <key> [endkey]",
             "Lets a role read, write or readwrite a key, or the keys [key, endkey)", prefix, fromKey),
         new Command(
-            "revoke-permission", "<role name> <key> [endkey]", "Takes that from a role again", prefix, fromKey));
+            "revoke-permission", "<role name> <key> [endkey]", "Revokes a permission from a role", prefix, fromKey));
   }
 }

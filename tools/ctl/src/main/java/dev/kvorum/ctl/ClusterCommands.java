@@ -25,15 +25,16 @@ final class ClusterCommands {
   private ClusterCommands() {}
 
   static Command.Group group() {
-    Flag yes = Flag.truth("yes", "carry the plan out");
+    Flag yes = Flag.truth("yes", "execute the plan");
     Flag voters = Flag.texts("voters", "", "the names of the future voters; all others become read replicas");
-    Flag founderLost = Flag.truth("founder-lost", "the founder of an unfinished restore or recovery is lost for good");
+    Flag founderLost =
+        Flag.truth("founder-lost", "the founder of an unfinished restore or recovery is permanently lost");
     Command restore =
         new Command(
                 "restore", "[options]", "Takes the running cluster back to a moment of its backup, or to a snapshot",
                 Flag.number("revision", 0, "the revision to restore from the backup"),
                 Flag.text("time", "", "the time to restore from the backup, such as 2026-03-01T14:30:00Z"),
-                Flag.text("history", "", "the history in the backup, if it is not that of this cluster"),
+                Flag.text("history", "", "the timeline in the backup, if it is not that of this cluster"),
                 Flag.text("snapshot", "", "a snapshot file, of Kvorum or of etcd"),
                 Flag.truth("skip-hash-check", "accept a snapshot without a checksum, such as a member's db file"),
                 founderLost, yes)

@@ -11,16 +11,16 @@ final class ConcurrencyCommands {
     return new Command.Group(
         "Concurrency commands",
         new Command(
-            "elect", "<election-name> [proposal]", "Runs for a lead and holds it, or tells who leads",
-            Flag.truth("listen", "only tell who leads").withLetter('l')),
+            "elect", "<election-name> [proposal]", "Campaigns in an election, or observes its leader",
+            Flag.truth("listen", "only observe the leader").withLetter('l')),
         new Command(
                 "lock", "<lockname> [exec-command arg1 arg2 ...]",
                 "Holds a lock, while a command runs or until interrupted",
-                Flag.number("ttl", 10, "seconds after which the lock is free when its holder is gone"))
+                Flag.number("ttl", 10, "seconds after which the lock of a dead holder is released"))
             .withDetails(
                 """
-                Waits for a lock, runs a command, and gives the lock back. It exits as the command did, which finds \
-                the lock's key in ETCD_LOCK_KEY and its revision in ETCD_LOCK_REV. Without a command it shows the \
-                key and holds the lock until it is interrupted."""));
+                Waits for a lock, runs a command, and releases the lock. It exits with the command's status. \
+                The command gets the lock's key in ETCD_LOCK_KEY and its revision in ETCD_LOCK_REV. Without a \
+                command, it shows the key and holds the lock until it is interrupted."""));
   }
 }

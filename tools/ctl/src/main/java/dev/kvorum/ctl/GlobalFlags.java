@@ -21,29 +21,29 @@ final class GlobalFlags {
 
   static List<Flag> all() {
     return List.of(
-        Flag.texts("endpoints", "127.0.0.1:2379", "members to speak to, separated by commas"),
-        Flag.truth("debug", "tell on stderr what the client does"),
-        Flag.text("write-out", "simple", "how to show answers: fields, json, protobuf, simple or table")
+        Flag.texts("endpoints", "127.0.0.1:2379", "client addresses of the members, separated by commas"),
+        Flag.truth("debug", "log the client's activity to stderr"),
+        Flag.text("write-out", "simple", "the output format: fields, json, protobuf, simple or table")
             .withLetter('w')
             .offering("fields", "json", "protobuf", "simple", "table"),
-        Flag.truth("hex", "show keys and values, and ids, in hexadecimal"),
+        Flag.truth("hex", "show keys, values and IDs in hexadecimal"),
         Flag.duration("dial-timeout", "2s", "how long to wait for a member, unless --command-timeout is longer"),
         Flag.duration("command-timeout", "5s", "how long a short command may take"),
-        Flag.duration("keepalive-time", "2s", "silence after which a member is asked for a sign of life"),
-        Flag.duration("keepalive-timeout", "6s", "how long to wait for that sign"),
-        Flag.number("max-request-bytes", 0, "the longest request to send (0 stands for 2 MiB)"),
-        Flag.number("max-recv-bytes", 0, "the longest answer to take (0 stands for 2 GiB)"),
-        Flag.trueUnlessDenied("insecure-transport", "speak without TLS where no certificate or https says otherwise"),
-        Flag.trueUnlessDenied("insecure-discovery", "take members without TLS from SRV records"),
-        Flag.truth("insecure-skip-tls-verify", "take any certificate of a server (for tests alone)"),
+        Flag.duration("keepalive-time", "2s", "the idle time after which the client pings a member"),
+        Flag.duration("keepalive-timeout", "6s", "how long to wait for the response to a ping"),
+        Flag.number("max-request-bytes", 0, "the largest request to send (0 stands for 2 MiB)"),
+        Flag.number("max-recv-bytes", 0, "the largest response to accept (0 stands for 2 GiB)"),
+        Flag.trueUnlessDenied("insecure-transport", "use no TLS, unless a certificate or https is given"),
+        Flag.trueUnlessDenied("insecure-discovery", "accept members without TLS from SRV records"),
+        Flag.truth("insecure-skip-tls-verify", "do not verify server certificates (for tests only)"),
         Flag.text("cert", "", "this client's certificate, a PEM file"),
-        Flag.text("key", "", "the key of that certificate, a PEM file"),
-        Flag.text("cacert", "", "certificates of those who may vouch for servers, a PEM file"),
-        Flag.text("auth-jwt-token", "", "a token to show instead of logging in"),
-        Flag.text("user", "", "name[:password] to log in with; a password that is not given is asked for"),
+        Flag.text("key", "", "the private key of the client certificate, a PEM file"),
+        Flag.text("cacert", "", "the certificate authorities of the servers, a PEM file"),
+        Flag.text("auth-jwt-token", "", "a JWT to use instead of a user and a password"),
+        Flag.text("user", "", "name[:password] to log in with; prompts for a missing password"),
         Flag.text("password", "", "the password, if --user has the name alone"),
         Flag.text("discovery-srv", "", "domain whose SRV records name the members").withLetter('d'),
-        Flag.text("discovery-srv-name", "", "which service to look for in those records"));
+        Flag.text("discovery-srv-name", "", "the suffix of the service name in the SRV records"));
   }
 
   /// Reads flags from environment variables. Setting both a flag and its variable is an error.

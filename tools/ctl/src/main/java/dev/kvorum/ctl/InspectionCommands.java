@@ -18,7 +18,7 @@ final class InspectionCommands {
     return new Command(
             "du", "[options] [prefix]", "Shows the keys and bytes under each prefix, the largest first",
             Flag.number("depth", 1, "how many levels to list; 0 for only the total").withLetter('d'),
-            Flag.text("sort", "bytes", "bytes, keys or name").offering("bytes", "keys", "name"),
+            Flag.text("sort", "bytes", "sort by bytes, keys or name").offering("bytes", "keys", "name"),
             Flag.number("limit", 20, "the rows for each prefix; one more row has the rest"),
             Flag.text("delimiter", "/", "the byte that ends the name of a level"))
         .withDetails(
@@ -33,7 +33,7 @@ final class InspectionCommands {
     return new Command(
             "top", "[options]", "Shows the busiest prefixes, clients and methods, and the slowest requests",
             Flag.durationWithDays("window", "1m0s", "how far to look back; at most 5m"),
-            Flag.text("sort", "requests", "requests, bytes or time").offering("requests", "bytes", "time"),
+            Flag.text("sort", "requests", "sort by requests, bytes or time").offering("requests", "bytes", "time"),
             Flag.number("limit", 10, "the rows of each list; fewer if the terminal has no room"),
             Flag.text("member", "", "only the requests to the member with this ID (hexadecimal)"),
             Flag.durationWithDays("interval", "2s", "the time between two refreshes"),

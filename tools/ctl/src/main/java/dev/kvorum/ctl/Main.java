@@ -19,21 +19,23 @@ public final class Main {
   }
 
   static Program program() {
-    Command tool =
-        Command.tool(
-            "etcdctl",
-            "Speaks to an etcd cluster: reads and writes its keys, and looks after its members.",
-            GlobalFlags.all(),
-            KeyCommands.group(),
-            UndoCommands.group(),
-            TransferCommands.group(),
-            InspectionCommands.group(),
-            ClusterCommands.group(),
-            MaintenanceCommands.group(),
-            ConcurrencyCommands.group(),
-            AuthenticationCommands.group(),
-            UtilityCommands.group());
-    return new Program(tool, Main::run);
+    return new Program(tool(), Main::run);
+  }
+
+  static Command tool() {
+    return Command.tool(
+        "etcdctl",
+        "Reads and writes the keys of an etcd cluster, and manages its members.",
+        GlobalFlags.all(),
+        KeyCommands.group(),
+        UndoCommands.group(),
+        TransferCommands.group(),
+        InspectionCommands.group(),
+        ClusterCommands.group(),
+        MaintenanceCommands.group(),
+        ConcurrencyCommands.group(),
+        AuthenticationCommands.group(),
+        UtilityCommands.group());
   }
 
   private static void run(Invocation call) throws ToolException, IOException, InterruptedException {

@@ -6,7 +6,7 @@ import java.util.List;
 
 /// The definitions of the cluster maintenance commands.
 final class MaintenanceCommands {
-  private static final Flag CLUSTER = Flag.truth("cluster", "ask all members that the cluster has");
+  private static final Flag CLUSTER = Flag.truth("cluster", "use the endpoints of all members of the cluster");
 
   private MaintenanceCommands() {}
 
@@ -15,33 +15,33 @@ final class MaintenanceCommands {
         "Cluster maintenance commands",
         Command.parent(
             "alarm",
-            "Lists and ends alarms, which keep a cluster from taking writes",
-            new Command("disarm", "", "Ends all alarms"),
+            "Lists and clears alarms, which make a cluster refuse writes",
+            new Command("disarm", "", "Clears all alarms"),
             new Command("list", "", "Lists all alarms")),
-        new Command("defrag", "[options]", "Has members give back the free space of their files", CLUSTER),
+        new Command("defrag", "[options]", "Defragments the members' databases, to release free space", CLUSTER),
         Command.parent(
             "downgrade",
-            "Prepares a cluster for members of the version before",
-            new Command("validate", "<TARGET_VERSION>", "Tells whether the cluster could go to that version"),
-            new Command("enable", "<TARGET_VERSION>", "Lets members of that version in, one after the other"),
-            new Command("cancel", "", "Leaves the cluster at its version")),
+            "Prepares a cluster for members of the previous minor version",
+            new Command("validate", "<TARGET_VERSION>", "Shows whether the cluster can be downgraded"),
+            new Command("enable", "<TARGET_VERSION>", "Starts a downgrade, so that members can run that version"),
+            new Command("cancel", "", "Cancels the downgrade")),
         Command.parent(
                 "endpoint",
-                "Tells how members do, each asked by itself",
-                new Command("health", "[options]", "Tells whether each member can read a key, and how fast", CLUSTER),
-                new Command("status", "[options]", "Tells each member's version, size, leader and raft term", CLUSTER)
+                "Shows the health, status or hash of each endpoint",
+                new Command("health", "[options]", "Shows whether each member can read a key, and how fast", CLUSTER),
+                new Command("status", "[options]", "Shows each member's version, size, leader and raft term", CLUSTER)
                     .withDetails(
                         """
-                        Tells how each member stands. With -w simple these are, separated by commas: endpoint, ID, \
-                        version, storage version, size of the db, what of it is in use, percentage not in use, quota, \
+                        Shows the status of each member. With -w simple, the columns are: endpoint, ID, \
+                        version, storage version, database size, size in use, percentage not in use, quota, \
                         whether it leads, whether it is a learner, raft term, raft index, applied index, errors, \
-                        version of a downgrade, whether one is on."""),
+                        downgrade target version, whether a downgrade is enabled."""),
                 new Command(
-                    "hashkv", "[options]", "Tells a hash of each member's keys, which should be the same", CLUSTER,
+                    "hashkv", "[options]", "Shows a hash of each member's keys, which should be the same", CLUSTER,
                     Flag.number("rev", 0, "hash the history up to this revision, not to the newest")))
             .withFlags(CLUSTER),
         member(),
-        new Command("move-leader", "<transferee-member-id>", "Has the leader hand over to another member"),
+        new Command("move-leader", "<transferee-member-id>", "Transfers the leadership to another member"),
         snapshot());
   }
 
@@ -51,7 +51,7 @@ final class MaintenanceCommands {
             .withDetails(
                 """
                 Saves a member's database to a file, from which `etcdutl snapshot restore` makes a new cluster. \
-                The file appears under its name once it is whole.
+                The file appears under its name once it is complete.
 
                   etcdctl --endpoints=10.0.0.1:2379 snapshot save backup.db""");
     Command status = new Command("status", "<filename>", "Verifies the checksum of a snapshot").taking(1);
@@ -69,21 +69,21 @@ final class MaintenanceCommands {
         "member",
         "Lists, adds and removes members of the cluster",
         new Command(
-            "add", "<memberName> [options]", "Adds a member, which is to be started then",
-            Flag.text("peer-urls", "", "where the others reach it, separated by commas"),
-            Flag.truth("learner", "without a vote, until it is promoted")),
+            "add", "<memberName> [options]", "Adds a member; start that member afterwards",
+            Flag.text("peer-urls", "", "the member's peer URLs, separated by commas"),
+            Flag.truth("learner", "add a learner, which has no vote until it is promoted")),
         new Command("remove", "<memberID>", "Removes a member"),
         new Command(
-            "update", "<memberID> [options]", "Gives a member other URLs for its peers",
-            Flag.text("peer-urls", "", "where the others reach it, separated by commas")),
-        new Command("promote", "<memberID>", "Gives a learner its vote"),
+            "update", "<memberID> [options]", "Changes the peer URLs of a member",
+            Flag.text("peer-urls", "", "the member's peer URLs, separated by commas")),
+        new Command("promote", "<memberID>", "Promotes a learner to a voting member"),
         new Command(
                 "list", "[options]", "Lists all members",
-                Flag.text("consistency", "l", "l for the newest list, s for the one the member asked has")
+                Flag.text("consistency", "l", "l for linearizable, s for serializable (may be stale)")
                     .offering("l", "s"))
             .withDetails(
                 """
-                Lists all members. With -w simple these are, separated by commas: ID, status, name, URLs for peers, \
+                Lists all members. With -w simple, the columns are: ID, status, name, URLs for peers, \
                 URLs for clients, whether it is a learner."""));
   }
 }

@@ -18,7 +18,7 @@ final class UndoCommands {
   private static final Flag KEY_FILE =
       Flag.text("backup-key-file", "", "the file with the keys of an encrypted backup");
   private static final Flag HISTORY =
-      Flag.text("backup-history", "", "which backup at the URL: its name in `etcdutl backup list`");
+      Flag.text("backup-history", "", "the timeline of the backup: its name in `etcdutl backup list`");
   private static final Flag VALUE_BYTES =
       Flag.size("value-bytes", 256, "how much of each value to show; 0 for all (for -w simple)");
   static final Flag PREFIX = Flag.trueUnlessDenied("prefix", "with --prefix=false, <prefix> is a single key");
@@ -51,14 +51,14 @@ final class UndoCommands {
 
   private static Command revert() {
     return new Command(
-            "revert", "[options] <prefix> --to <revision>", "Gives the keys of a prefix their values of a revision",
+            "revert", "[options] <prefix> --to <revision>", "Reverts the keys of a prefix to an earlier revision",
             Flag.number("to", 0, "the last revision before the mistake").required(),
             Flag.text("through", "", "the last revision to undo, or \"now\"; by default the first change after --to")
                 .offering("now"),
             Flag.text("match", "", "revert only the keys in which this regular expression occurs"),
             Flag.text("replace-lease", "", "the lease (hexadecimal) for keys whose lease is gone; 0 for no lease"),
             Flag.truth("dry-run", "only show the plan"),
-            Flag.truth("yes", "do not ask").withLetter('y'),
+            Flag.truth("yes", "do not ask for confirmation").withLetter('y'),
             PREFIX, VALUE_BYTES, URL, KEY_FILE, HISTORY)
         .taking(1)
         .withDetails(

@@ -17,20 +17,20 @@ final class UtilityCommands {
   static Command.Group group() {
     return new Command.Group(
         "Utility commands",
-        Command.parent("check", "Tries out how much a cluster can take", perf(), datascale()),
+        Command.parent("check", "Tests the performance and memory use of a cluster", perf(), datascale()),
         makeMirror(),
         Program.COMPLETION,
         Program.HELP,
         Program.OPTIONS,
-        new Command("version", "", "Tells which version of etcdctl this is"));
+        new Command("version", "", "Shows the version"));
   }
 
   private static Command perf() {
     return new Command(
-            "perf", "[options]", "Writes at a steady pace for a minute, and judges how that went",
-            Flag.text("load", "s", "how much: s (small), m (medium), l (large) or xl (xLarge)")
+            "perf", "[options]", "Writes at a fixed rate for a minute, and checks throughput and latency",
+            Flag.text("load", "s", "the load: s (small), m (medium), l (large) or xl (xLarge)")
                 .offering("small", "medium", "large", "xLarge"),
-            Flag.text("prefix", "/etcdctl-check-perf/", "under which keys it writes"),
+            Flag.text("prefix", "/etcdctl-check-perf/", "the prefix of the test keys"),
             Flag.truth("auto-compact", "compact the history afterwards"),
             Flag.truth("auto-defrag", "defragment the members afterwards"))
         .withDetails(
@@ -42,10 +42,10 @@ final class UtilityCommands {
 
   private static Command datascale() {
     return new Command(
-        "datascale", "[options]", "Tells how much memory a server takes for many keys",
+        "datascale", "[options]", "Shows how much memory a server takes for many keys",
         Flag.text("load", "s", "how many keys: s (10,000), m (100,000), l (1,000,000) or xl (3,000,000)")
             .offering("small", "medium", "large", "xLarge"),
-        Flag.text("prefix", "/etcdctl-check-datascale/", "under which keys it writes"),
+        Flag.text("prefix", "/etcdctl-check-datascale/", "the prefix of the test keys"),
         Flag.truth("auto-compact", "compact the history afterwards"),
         Flag.truth("auto-defrag", "defragment the members afterwards"));
   }
@@ -53,16 +53,16 @@ final class UtilityCommands {
   private static Command makeMirror() {
     return new Command(
         "make-mirror", "[options] <destination>", "Copies keys to another cluster, and each change as it happens",
-        Flag.text("prefix", "", "only keys that begin so"),
-        Flag.number("rev", 0, "only changes from this revision on, not what was there before"),
-        Flag.unsigned("max-txn-ops", 128, "how many changes the destination takes at once"),
-        Flag.text("dest-prefix", "", "what stands in place of the prefix there"),
-        Flag.truth("no-dest-prefix", "leave the prefix away there"),
+        Flag.text("prefix", "", "only keys with this prefix"),
+        Flag.number("rev", 0, "only changes from this revision on, without the initial copy"),
+        Flag.unsigned("max-txn-ops", 128, "the largest number of operations in a transaction at the destination"),
+        Flag.text("dest-prefix", "", "the prefix that replaces --prefix at the destination"),
+        Flag.truth("no-dest-prefix", "remove --prefix from the keys at the destination"),
         Flag.text("dest-cert", "", "this client's certificate for the destination, a PEM file"),
-        Flag.text("dest-key", "", "the key of that certificate, a PEM file"),
-        Flag.text("dest-cacert", "", "certificates of those who may vouch for the destination, a PEM file"),
-        Flag.trueUnlessDenied("dest-insecure-transport", "speak without TLS where nothing else says otherwise"),
-        Flag.text("dest-user", "", "name[:password] to log in with there; a password that is not given is asked for"),
+        Flag.text("dest-key", "", "the private key of the client certificate, a PEM file"),
+        Flag.text("dest-cacert", "", "the certificate authorities of the destination, a PEM file"),
+        Flag.trueUnlessDenied("dest-insecure-transport", "use no TLS, unless a certificate or https is given"),
+        Flag.text("dest-user", "", "name[:password] for the destination; prompts for a missing password"),
         Flag.text("dest-password", "", "the password, if --dest-user has the name alone"));
   }
 

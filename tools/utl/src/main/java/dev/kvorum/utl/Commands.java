@@ -10,70 +10,68 @@ final class Commands {
   private static final Flag DATA_DIR = Flag.text("data-dir", "", "the data directory; no server may use it").required();
 
   private static final Command DEFRAG =
-      new Command("defrag", "", "Gives the space of free pages back to the disk", DATA_DIR);
+      new Command("defrag", "", "Defragments the database of a stopped member", DATA_DIR);
 
   private static final Command HASHKV =
       new Command(
               "hashkv",
               "<filename>",
-              "Tells the hash of all revisions of all keys in a database",
-              Flag.number("rev", 0, "the last revision to take in; 0 for the newest"))
+              "Shows the hash of all revisions of all keys in a database",
+              Flag.number("rev", 0, "the last revision to include; 0 for the newest"))
           .taking(1);
 
   private static final Command MIGRATE =
       new Command(
           "migrate",
           "",
-          "Has a member's database be as another minor version of etcd needs it",
+          "Migrates a member's database to the schema of another minor version of etcd",
           DATA_DIR,
-          Flag.text("target-version", "", "that version, as in 3.6; 3.5 at least").required(),
-          Flag.truth("force", "writes the version down though there is no way to it; nobody should need this"));
+          Flag.text("target-version", "", "the target version, such as 3.6; at least 3.5").required(),
+          Flag.truth("force", "set the storage version even if the migration is impossible (unsafe)"));
 
   private static final Command RECOVER =
       new Command(
               "recover",
               "",
-              "Makes a cluster of the one member that is left",
+              "Turns a surviving member into a cluster of one",
               DATA_DIR,
-              Flag.text("wal-dir", "", "where its log is, if not in the data directory"),
+              Flag.text("wal-dir", "", "the directory of the write-ahead log, if not in the data directory"),
               Flag.truth(
                   "force",
-                  "goes on though other members answer: there are two clusters then, and what clients write to one is"
-                      + " missing in the other"))
+                  "continue even if other members answer; this creates two clusters whose data diverges"))
           .withDetails(
               """
-              When most members of a cluster are lost for good, those that are left can do nothing. Run on the data
-              directory of one of them, this makes it a cluster of its own, with all that it holds: the others are
-              removed from it. Start it as before then, and add new members one by one.
+              Turns a surviving member into a cluster of one, after the permanent loss of a majority. It keeps the
+              data, and removes all other members. Then start the member as before, and add new members one by one.
 
-              It refuses while another member answers. None of the others may ever be started again on its old data.
+              It refuses while another member answers. Never start the other members again on their old data.
               """);
 
   private static final Command RESTORE =
       new Command(
           "restore",
           "<filename> --data-dir {output dir} [options]",
-          "Makes a member's data directory of a saved database",
+          "Creates a member's data directory from a snapshot",
           Restore.flagsAnd(
-              Flag.truth("skip-hash-check", "takes a database without a checksum, as data directories have it"),
+              Flag.truth("skip-hash-check", "accept a snapshot without a checksum, such as a member's db file"),
               Flag.unsigned(
-                  "bump-revision", 0, "by how much the next revision is higher than that of the saved database"),
-              Flag.truth("mark-compacted", "ends all watches of older revisions; goes with --bump-revision")));
+                  "bump-revision", 0, "the number to add to the revision of the snapshot"),
+              Flag.truth("mark-compacted", "end all watches of older revisions; use it with --bump-revision")));
 
   private static final Command STATUS =
       new Command(
           "status",
           "<filename>",
-          "Checks a saved database, and tells its hash, revision, keys and size",
-          Flag.truth("skip-hash-check", "accepts a snapshot whose checksum is missing or wrong"));
+          "Verifies a snapshot, and shows its hash, revision, keys and size",
+          Flag.truth("skip-hash-check", "accept a snapshot whose checksum is missing or wrong"));
 
   static final Command TOOL =
       Command.tool(
           "etcdutl",
-          "Works on the data of etcd while no server has it open.",
+          "Works on snapshots, backups and the data directories of stopped members.",
           List.of(
-              Flag.duration("timeout", "10s", "how long to wait for whoever has the database open; 0 for ever"),
-              Flag.text("write-out", "simple", "how to write answers: fields, json, protobuf, simple or table")
+              Flag.duration("timeout", "10s", "how long to wait for the lock on the database file; 0 for no limit"),
+              Flag.text("write-out", "simple", "the output format: fields, json, protobuf, simple or table")
                   .withLetter('w')
                   .offering("fields", "json", "protobuf", "simple", "table")),
           new Command.Group(
@@ -85,8 +83,8 @@ final class Commands {
               Program.HELP,
               MIGRATE,
               RECOVER,
-              Command.parent("snapshot", "Looks at saved databases, and restores them", RESTORE, STATUS),
-              new Command("version", "", "Tells the version")),
+              Command.parent("snapshot", "Inspects and restores snapshots", RESTORE, STATUS),
+              new Command("version", "", "Shows the version")),
           Command.Group.hidden(BackupRecords.COMMAND));
 
   private Commands() {}

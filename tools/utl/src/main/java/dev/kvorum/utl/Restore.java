@@ -34,14 +34,14 @@ final class Restore {
 
   private static final List<Flag> FLAGS =
       List.of(
-          Flag.text("data-dir", "", "the directory to make; NAME.etcd if empty"),
+          Flag.text("data-dir", "", "the data directory to create; NAME.etcd if empty"),
           Flag.text("wal-dir", "", "the directory for the log, if not in the data directory"),
           Flag.text("name", "default", "the member's name, one of --initial-cluster"),
           Flag.text(
               "initial-cluster", "default=http://localhost:2380", "peer URLs of all members, as in a=URL,b=URL"),
-          Flag.text("initial-cluster-token", "etcd-cluster", "sets clusters apart that have the same URLs"),
+          Flag.text("initial-cluster-token", "etcd-cluster", "distinguishes clusters that have the same URLs"),
           Flag.text("initial-advertise-peer-urls", "http://localhost:2380", "this member's peer URLs"),
-          Flag.unsigned("initial-memory-map-size", 10L << 30, "address space to begin with, in bytes"));
+          Flag.unsigned("initial-memory-map-size", 10L << 30, "the initial size of the memory map, in bytes"));
 
   private final Disk disk;
   private final Invocation call;

@@ -32,9 +32,10 @@ public final class EtcdMetrics {
   public final Counter txns =
       registry.counter("etcd_mvcc_txn_total", "Store transactions of more than one operation.");
   public final Histogram hashDuration =
-      registry.histogram("etcd_mvcc_hash_duration_seconds", "Time of hashing the whole store.", HASH);
+      registry.histogram("etcd_mvcc_hash_duration_seconds", "Duration of hashing the whole store.", HASH);
   public final Histogram hashKvDuration =
-      registry.histogram("etcd_mvcc_hash_rev_duration_seconds", "Time of hashing the store up to a revision.", HASH);
+      registry.histogram(
+          "etcd_mvcc_hash_rev_duration_seconds", "Duration of hashing the store up to a revision.", HASH);
   public final Counter compactedKeys =
       registry.counter("etcd_debugging_mvcc_db_compaction_keys_total", "Revisions removed by compaction.");
   public final Gauge lastCompactionUnixSeconds =
@@ -42,15 +43,15 @@ public final class EtcdMetrics {
   public final Histogram compactionPause =
       registry.histogram(
           "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds",
-          "Time of one batch of a compaction.", Histogram.exponential(1, 2, 13));
+          "Duration of one batch of a compaction.", Histogram.exponential(1, 2, 13));
   public final Histogram compactionDuration =
       registry.histogram(
           "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
-          "Time of a whole compaction.", Histogram.exponential(100, 2, 14));
+          "Duration of a whole compaction.", Histogram.exponential(100, 2, 14));
   public final Histogram indexCompactionPause =
       registry.histogram(
           "etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds",
-          "Time of compacting the key index.", Histogram.exponential(0.5, 2, 14));
+          "Duration of compacting the key index.", Histogram.exponential(0.5, 2, 14));
 
   // Watch
   public final Counter watchEvents =
@@ -62,23 +63,23 @@ public final class EtcdMetrics {
   public final Gauge watchStreams =
       registry.gauge("etcd_debugging_mvcc_watch_stream_total", "Open watch streams.");
   public final Gauge watchers =
-      registry.gauge("etcd_debugging_mvcc_watcher_total", "Watchers.");
+      registry.gauge("etcd_debugging_mvcc_watcher_total", "Open watchers.");
   public final Histogram watchControlSendDuration =
       registry.histogram(
           "etcd_debugging_server_watch_send_loop_control_stream_duration_seconds",
-          "Time of answering one request to create, to cancel or for progress.", DISK);
+          "Duration of answering one request to create, to cancel or for progress.", DISK);
   public final Histogram watchProgressDuration =
       registry.histogram(
           "etcd_debugging_server_watch_send_loop_progress_duration_seconds",
-          "Time of one round of progress notices.", DISK);
+          "Duration of one round of progress notifications.", DISK);
   public final Histogram watchSendDuration =
       registry.histogram(
           "etcd_debugging_server_watch_send_loop_watch_stream_duration_seconds",
-          "Time of handing one batch of new events to the streams that watch them.", DISK);
+          "Duration of handing one batch of new events to the streams that watch them.", DISK);
   public final Histogram watchSendDurationPerEvent =
       registry.histogram(
           "etcd_debugging_server_watch_send_loop_watch_stream_duration_per_event_seconds",
-          "Time of handing one batch of new events to streams, divided by its events.", DISK);
+          "Duration of handing one batch of new events to streams, divided by its events.", DISK);
 
   // Leases
   public final Counter leasesGranted =
@@ -90,7 +91,7 @@ public final class EtcdMetrics {
   public final Histogram leaseTtl =
       registry.histogram(
           "etcd_debugging_lease_ttl_total",
-          "Seconds to live of leases granted or renewed.", Histogram.exponential(1, 2, 24));
+          "TTLs of granted or renewed leases, in seconds.", Histogram.exponential(1, 2, 24));
   public final Counter leasesExpired =
       registry.counter("etcd_debugging_server_lease_expired_total", "Leases found expired while leader.");
 
@@ -106,7 +107,7 @@ public final class EtcdMetrics {
   public final Histogram backendCommitDuration =
       registry.histogram(
           "etcd_disk_backend_commit_duration_seconds",
-          "Time of one commit to the database file.", DISK);
+          "Duration of one commit to the database file.", DISK);
   public final Histogram backendRebalanceDuration =
       registry.histogram(
           "etcd_debugging_disk_backend_commit_rebalance_duration_seconds",
@@ -122,39 +123,39 @@ public final class EtcdMetrics {
   public final Histogram backendDefragDuration =
       registry.histogram(
           "etcd_disk_backend_defrag_duration_seconds",
-          "Time of one defragmentation.", Histogram.exponential(0.1, 2, 13));
+          "Duration of one defragmentation.", Histogram.exponential(0.1, 2, 13));
   public final Gauge defragInflight =
       registry.gauge("etcd_disk_defrag_inflight", "1 while a defragmentation runs.");
   public final Histogram backendSnapshotDuration =
       registry.histogram(
           "etcd_disk_backend_snapshot_duration_seconds",
-          "Time of handing out one snapshot of the database file.", Histogram.exponential(0.01, 2, 17));
+          "Duration of handing out one snapshot of the database file.", Histogram.exponential(0.01, 2, 17));
 
   // The write-ahead log and snapshot files
   public final Histogram walSyncDuration =
-      registry.histogram("etcd_disk_wal_fsync_duration_seconds", "Time of one sync of the write-ahead log.", DISK);
+      registry.histogram("etcd_disk_wal_fsync_duration_seconds", "Duration of one sync of the write-ahead log.", DISK);
   public final Histogram walWriteDuration =
-      registry.histogram("etcd_disk_wal_write_duration_seconds", "Time of one write to the write-ahead log.", DISK);
+      registry.histogram("etcd_disk_wal_write_duration_seconds", "Duration of one write to the write-ahead log.", DISK);
   public final Gauge walWriteBytes =
       registry.gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the write-ahead log.");
   public final Histogram snapSyncDuration =
-      registry.histogram("etcd_snap_fsync_duration_seconds", "Time of one sync of a snapshot file.", DISK);
+      registry.histogram("etcd_snap_fsync_duration_seconds", "Duration of one sync of a snapshot file.", DISK);
   public final Histogram snapMarshalDuration =
       registry.histogram(
           "etcd_debugging_snap_save_marshalling_duration_seconds",
-          "Time of encoding one snapshot file.", DISK);
+          "Duration of encoding one snapshot file.", DISK);
   public final Histogram snapSaveDuration =
       registry.histogram(
           "etcd_debugging_snap_save_total_duration_seconds",
-          "Time of saving one snapshot file.", DISK);
+          "Duration of saving one snapshot file.", DISK);
   public final Histogram snapDbSyncDuration =
       registry.histogram(
           "etcd_snap_db_fsync_duration_seconds",
-          "Time of one sync of a received database file.", DISK);
+          "Duration of one sync of a received database file.", DISK);
   public final Histogram snapDbSaveDuration =
       registry.histogram(
           "etcd_snap_db_save_total_duration_seconds",
-          "Time of receiving and saving one database file.", TRANSFER);
+          "Duration of receiving and saving one database file.", TRANSFER);
 
   // Consensus
   public final Gauge hasLeader =
@@ -192,13 +193,13 @@ public final class EtcdMetrics {
   public final MetricFamily<Histogram> applyDuration =
       registry.histograms(
           "etcd_server_apply_duration_seconds",
-          "Time of applying one entry, by operation.", APPLY, "version", "op", "success");
+          "Duration of applying one entry, by operation.", APPLY, "version", "op", "success");
   public final MetricFamily<Histogram> rangeDuration =
-      registry.histograms("etcd_server_range_duration_seconds", "Time of one range.", APPLY, "success");
+      registry.histograms("etcd_server_range_duration_seconds", "Duration of one range.", APPLY, "success");
   public final MetricFamily<Histogram> requestDuration =
       registry.histograms(
           "etcd_server_request_duration_seconds",
-          "Time of one request from its arrival to its answer, by type.", DISK, "type", "success");
+          "Duration of one request from its arrival to its answer, by type.", DISK, "type", "success");
   public final Counter slowApplies =
       registry.counter(
           "etcd_server_slow_apply_total",
@@ -214,13 +215,13 @@ public final class EtcdMetrics {
   public final MetricFamily<Counter> streamFailures =
       registry.counters(
           "etcd_network_server_stream_failures_total",
-          "Streams ended over a request that could not be taken in.", "Type", "API");
+          "Streams ended by a request that was malformed, too large or refused for lack of memory.", "Type", "API");
 
   // Health
   public final Counter healthSuccesses =
-      registry.counter("etcd_server_health_success", "Good answers of /health.");
+      registry.counter("etcd_server_health_success", "Successful checks of /health.");
   public final Counter healthFailures =
-      registry.counter("etcd_server_health_failures", "Bad answers of /health.");
+      registry.counter("etcd_server_health_failures", "Failed checks of /health.");
   public final MetricFamily<Gauge> healthcheck =
       registry.gauges("etcd_server_healthcheck", "Last result of each health check; 1 is good.", "type", "name");
   public final MetricFamily<Counter> healthchecks =
@@ -238,7 +239,7 @@ public final class EtcdMetrics {
   public final MetricFamily<Gauge> goVersion =
       registry.gauges(
           "etcd_server_go_version",
-          "1 for the runtime of this server; a JVM names itself here.", "server_go_version");
+          "1 for the runtime of this server; the label has the Java version.", "server_go_version");
   public final MetricFamily<Gauge> serverId =
       registry.gauges("etcd_server_id", "1 for the id of this member.", "server_id");
   public final MetricFamily<Gauge> featureEnabled =
@@ -278,7 +279,7 @@ public final class EtcdMetrics {
   public final MetricFamily<Histogram> snapshotReceiveDuration =
       registry.histograms(
           "etcd_network_snapshot_receive_total_duration_seconds",
-          "Time of receiving one snapshot.", TRANSFER, "From");
+          "Duration of receiving one snapshot.", TRANSFER, "From");
   public final MetricFamily<Counter> snapshotsSent =
       registry.counters("etcd_network_snapshot_send_success", "Snapshots sent.", "To");
   public final MetricFamily<Counter> snapshotSendFailures =
@@ -288,13 +289,13 @@ public final class EtcdMetrics {
   public final MetricFamily<Histogram> snapshotSendDuration =
       registry.histograms(
           "etcd_network_snapshot_send_total_duration_seconds",
-          "Time of sending one snapshot.", TRANSFER, "To");
+          "Duration of sending one snapshot.", TRANSFER, "To");
 
   // of a proxy; always 0 in a server
   public final Gauge proxyJoinedWatchers =
-      registry.gauge("etcd_grpc_proxy_watchers_coalescing_total", "Watchers that follow another one's watch.");
+      registry.gauge("etcd_grpc_proxy_watchers_coalescing_total", "gRPC proxy: watchers that share a watch.");
   public final Counter proxySharedAnswers =
-      registry.counter("etcd_grpc_proxy_events_coalescing_total", "Answers that joined watches have spared members.");
+      registry.counter("etcd_grpc_proxy_events_coalescing_total", "gRPC proxy: responses saved by shared watches.");
 
   public EtcdMetrics() {
     // Names that dashboards expect and that never move here: etcd's old store, and its proxy.
@@ -307,9 +308,9 @@ public final class EtcdMetrics {
         .counters("etcd_debugging_store_writes_total", "Always 0; there is no v2 store.", "action")
         .labels("set");
     registry.gauge("etcd_debugging_store_watchers", "Always 0; there is no v2 store.");
-    registry.gauge("etcd_grpc_proxy_cache_hits_total", "Always 0; no proxy of ours caches keys.");
-    registry.gauge("etcd_grpc_proxy_cache_keys_total", "Always 0; no proxy of ours caches keys.");
-    registry.gauge("etcd_grpc_proxy_cache_misses_total", "Always 0; no proxy of ours caches keys.");
+    registry.gauge("etcd_grpc_proxy_cache_hits_total", "Always 0; the gRPC proxy caches no keys.");
+    registry.gauge("etcd_grpc_proxy_cache_keys_total", "Always 0; the gRPC proxy caches no keys.");
+    registry.gauge("etcd_grpc_proxy_cache_misses_total", "Always 0; the gRPC proxy caches no keys.");
   }
 
   /// Where all of these, and whatever the process adds, are listed.

@@ -11,28 +11,28 @@ import java.util.stream.Collectors;
 /// @param asked what `--feature-gates` said, by name
 /// @param on the state of every gate, by name
 public record FeatureGates(Map<String, Boolean> asked, Map<String, Boolean> on) {
-  /// A gate and how ripe it is: `ALPHA` or `BETA`.
+  /// A gate and its stage: `ALPHA` or `BETA`.
   public enum Gate {
-    StopGRPCServiceOnDefrag("ALPHA", false),
-    InitialCorruptCheck("ALPHA", false),
-    CompactHashCheck("ALPHA", false),
-    TxnModeWriteWithSharedBuffer("BETA", true),
-    LeaseCheckpoint("ALPHA", false),
-    LeaseCheckpointPersist("ALPHA", false),
-    SetMemberLocalAddr("ALPHA", false),
-    FastLeaseKeepAlive("BETA", true),
-    PriorityRequest("ALPHA", false),
-    /// Turns on what is ALPHA and was not named.
-    AllAlpha("ALPHA", false),
-    /// Sets what is BETA and was not named.
-    AllBeta("BETA", false);
+    StopGRPCServiceOnDefrag("ALPHA", false, "Without effect: a member serves during defragmentation."),
+    InitialCorruptCheck("ALPHA", false, "A starting member exits if its keys differ from those of the others."),
+    CompactHashCheck("ALPHA", false, "The leader compares the hashes that the members' compactions have computed."),
+    TxnModeWriteWithSharedBuffer("BETA", true, "Without effect: Kvorum has one implementation of transactions."),
+    LeaseCheckpoint("ALPHA", false, "The leader replicates remaining TTLs, so that a new leader does not reset them."),
+    LeaseCheckpointPersist("ALPHA", false, "Always store the remaining TTLs in the database. Needs LeaseCheckpoint."),
+    SetMemberLocalAddr("ALPHA", false, "Connect to peers from an IP address of --initial-advertise-peer-urls."),
+    FastLeaseKeepAlive("BETA", true, "Without effect: Kvorum has one implementation of lease renewals."),
+    PriorityRequest("ALPHA", false, "Under overload, refuse lease revocations later than other writes."),
+    AllAlpha("ALPHA", false, "Sets all ALPHA gates that are not named."),
+    AllBeta("BETA", false, "Sets all BETA gates that are not named.");
 
     private final String stage;
     private final boolean byDefault;
+    private final String help;
 
-    Gate(String stage, boolean byDefault) {
+    Gate(String stage, boolean byDefault, String help) {
       this.stage = stage;
       this.byDefault = byDefault;
+      this.help = help;
     }
 
     public String stage() {
@@ -41,6 +41,10 @@ public record FeatureGates(Map<String, Boolean> asked, Map<String, Boolean> on) 
 
     public boolean byDefault() {
       return byDefault;
+    }
+
+    String help() {
+      return help;
     }
   }
 

@@ -16,6 +16,7 @@ import java.util.Locale;
 /// @param group the heading in the help; empty for hidden flags
 /// @param help what it does, in one or more lines
 /// @param inert true when it is accepted and checked, and has no effect in Kvorum
+/// @param own true when etcd does not have it
 /// @param needs the flag that turns its feature on, or empty. While that is off, no value of this flag stops a start
 record Flag(
     String name,
@@ -28,6 +29,7 @@ record Flag(
     String group,
     String help,
     boolean inert,
+    boolean own,
     String needs) {
   private static final String PREFIX = "ETCD_";
 

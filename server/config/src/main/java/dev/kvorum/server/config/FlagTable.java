@@ -30,10 +30,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Every flag of the server, each described once: parsing, `ETCD_*` variables, the configuration file and the help
-/// text all read this table, in this order.
+/// text all read this table, in this order. `docs/reference/flags.md` is generated from it.
 ///
-/// A flag marked inert is read and checked, but what it asks for is built by a later release; the start says so in
-/// the log. Take the mark away together with building the function.
+/// A flag marked inert is read and checked, but has no effect. The start says so in the log.
 final class FlagTable {
   private static final String LOG_ROTATION =
       "{\"maxsize\": 100, \"maxage\": 0, \"maxbackups\": 0, \"localtime\": false, \"compress\": false}";
@@ -65,58 +64,58 @@ final class FlagTable {
 
   private void gateway() {
     group("Gateway");
-    add("listen-addr", STRING, "127.0.0.1:23790", "Where to listen.");
+    add("listen-addr", STRING, "127.0.0.1:23790", "Address to listen on, as host:port.");
     add("endpoints", LIST, "127.0.0.1:2379", "Client addresses of the cluster's members.");
     add("discovery-srv", STRING, "", "DNS domain whose SRV records name the members, instead of --endpoints.");
-    add("discovery-srv-name", STRING, "", "Ending of the service's name in those records.");
+    add("discovery-srv-name", STRING, "", "Suffix of the service name in the SRV records.");
     add("insecure-discovery", BOOL, "false",
-            "Take what the DNS says. Otherwise each member found must show a certificate for the domain.");
-    add("trusted-ca-file", STRING, "", "Authorities that may vouch for members found in the DNS.");
-    add("retry-delay", DURATION, "1m0s", "How long a member that could not be reached is left alone.");
+        "Trust the SRV records. Otherwise each member must have a certificate for the domain.");
+    add("trusted-ca-file", STRING, "", "Certificate authorities of the members in the SRV records.");
+    add("retry-delay", DURATION, "1m0s", "Time for which an unreachable member is skipped.");
   }
 
   private void proxy() {
     group("Clients");
-    add("listen-addr", STRING, "127.0.0.1:23790", "Where to listen.");
+    add("listen-addr", STRING, "127.0.0.1:23790", "Address to listen on, as host:port.");
     add("metrics-addr", STRING, "", "Another URL at which to serve /metrics and /health.");
     add("data-dir", STRING, "default.proxy", "Directory for certificates made by --auto-tls.");
     add("cert-file", STRING, "", "Certificate to show to clients.");
-    add("key-file", STRING, "", "Key of that certificate.");
-    add("trusted-ca-file", STRING, "", "Authorities that must vouch for clients.");
+    add("key-file", STRING, "", "Private key of --cert-file.");
+    add("trusted-ca-file", STRING, "", "Certificate authorities of client certificates.");
     add("client-crl-file", STRING, "", "List of revoked certificates of clients.");
-    add("auto-tls", BOOL, "false", "Make a certificate to show to clients.");
-    add("self-signed-cert-validity", UINT, "1", "Years for which such a certificate is good.").unit("years");
-    add("listen-cipher-suites", LIST, "", "Cipher suites to speak with clients; empty for the JDK's choice.");
-    add("tls-min-version", STRING, "TLS1.2", "Oldest version of TLS to speak with clients.");
-    add("tls-max-version", STRING, "", "Newest version of TLS to speak with clients; empty for the newest there is.");
-    add("grpc-keepalive-min-time", DURATION, "5s", "Clients that ping more often are sent away.");
+    add("auto-tls", BOOL, "false", "Serve clients with a generated, self-signed certificate.");
+    add("self-signed-cert-validity", UINT, "1", "Years for which a self-signed certificate is valid.").unit("years");
+    add("listen-cipher-suites", LIST, "", "TLS cipher suites for clients; empty for the defaults.");
+    add("tls-min-version", STRING, "TLS1.2", "Lowest TLS version for clients.");
+    add("tls-max-version", STRING, "", "Highest TLS version for clients; empty for the newest.");
+    add("grpc-keepalive-min-time", DURATION, "5s", "Shortest time that a client must leave between two pings.");
     add("grpc-keepalive-interval", DURATION, "2h0m0s", "How often silent clients are pinged.");
     add("grpc-keepalive-timeout", DURATION, "20s", "How long a client may take to answer a ping.");
     add("max-concurrent-streams", UINT32, "4294967295", "Streams a client may have open at once.");
     group("Cluster");
     add("endpoints", LIST, "127.0.0.1:2379", "Client addresses of the cluster's members.");
     add("discovery-srv", STRING, "", "DNS domain whose SRV records name the members, instead of --endpoints.");
-    add("discovery-srv-name", STRING, "", "Ending of the service's name in those records.");
-    add("insecure-discovery", BOOL, "false", "Take what the DNS says.");
-    add("cacert", STRING, "", "Authorities that must vouch for members.");
+    add("discovery-srv-name", STRING, "", "Suffix of the service name in the SRV records.");
+    add("insecure-discovery", BOOL, "false", "Trust the SRV records without verifying the members.");
+    add("cacert", STRING, "", "Certificate authorities of the members.");
     add("cert", STRING, "", "Certificate to show to members.");
-    add("key", STRING, "", "Key of that certificate.");
-    add("insecure-skip-tls-verify", BOOL, "false", "Do not look at members' certificates. For tests only.");
+    add("key", STRING, "", "Private key of --cert.");
+    add("insecure-skip-tls-verify", BOOL, "false", "Do not verify the members' certificates. For tests only.");
     add("dial-keepalive-time", DURATION, "0s", "How often silent members are pinged; 0 for never.");
     add("dial-keepalive-timeout", DURATION, "20s", "How long a member may take to answer a ping.");
-    add("permit-without-stream", BOOL, "false", "Ping members also while nothing is asked.");
+    add("permit-without-stream", BOOL, "false", "Ping members even when no call is open.");
     add("max-send-bytes", INT64, "1572864", "Largest request.").unit("bytes");
-    add("max-recv-bytes", INT64, "2147483647", "Largest answer.").unit("bytes");
-    add("namespace", STRING, "", "Prefix of all keys that clients see, and do not see on them.");
-    add("endpoints-auto-sync-interval", DURATION, "0s", "How often to ask members for their addresses.");
+    add("max-recv-bytes", INT64, "2147483647", "Largest response.").unit("bytes");
+    add("namespace", STRING, "", "Prefix that the proxy adds to the keys of requests, and removes from responses.");
+    add("endpoints-auto-sync-interval", DURATION, "0s", "How often to ask members for their addresses; 0 for never.");
     add("advertise-client-url", STRING, "127.0.0.1:23790",
-            "Address that clients are told who ask for the members; empty to tell them of these.");
+        "Address that clients get as the member list; empty to list the real members.");
     add("resolver-prefix", STRING, "", "Prefix of the keys under which proxies find each other.");
-    add("resolver-ttl", INT64, "0", "How long they stay registered without a sign of life.").unit("seconds");
+    add("resolver-ttl", INT64, "0", "TTL of the registration under --resolver-prefix, in seconds.").unit("seconds");
     group("Diagnosis");
-    add("debug", BOOL, "false", "Log more.");
+    add("debug", BOOL, "false", "Log at the level debug.");
     add("enable-pprof", BOOL, "false", "Serve profiles of this process.");
-    add("experimental-enable-grpc-logging", BOOL, "false", "Log each call, without what it carries.");
+    add("experimental-enable-grpc-logging", BOOL, "false", "Log each call, without its payload.");
     group("Experimental");
     add("experimental-leasing-prefix", STRING, "", "Without effect: this proxy caches no keys.").inert();
     add("experimental-serializable-ordering", BOOL, "false",
@@ -162,10 +161,10 @@ final class FlagTable {
 
   private void member() {
     group("Member");
-    add("name", STRING, "default", "Name of this member, for people and for bootstrapping.");
+    add("name", STRING, "default", "Name of this member, as in --initial-cluster.");
     add("data-dir", STRING, "", "Directory that holds all of this member's data.").shown("${name}.etcd");
     add("wal-dir", STRING, "",
-            "Directory of the write-ahead log, when it shall live on a disk of its own.")
+        "Directory of the write-ahead log, for example on a separate disk.")
         .shown("<data-dir>/member/wal");
     add("snapshot-count", UINT64, "10000", "Applied entries after which a raft snapshot is made.");
     add("snapshot-catchup-entries", UINT64, "5000",
@@ -175,7 +174,7 @@ final class FlagTable {
             "Milliseconds without a leader after which an election starts; at least five heartbeats.")
         .unit("milliseconds");
     add("initial-election-tick-advance", BOOL, "true",
-            "Start with the election clock nearly run down, to elect faster after a start.");
+        "Shorten the first election timeout after a start, to elect a leader sooner.");
     add("listen-peer-urls", URLS, "http://localhost:2380", "Where to listen for other members.");
     add("listen-client-urls", URLS, "http://localhost:2379",
             "Where to listen for clients: gRPC, and HTTP unless --listen-client-http-urls is given.");
@@ -184,15 +183,17 @@ final class FlagTable {
     add("max-snapshots", UINT, "5", "Raft snapshot files to keep, 0 keeps all. Deprecated.");
     add("max-wals", UINT, "5", "Write-ahead log files to keep, 0 keeps all.");
     add("memory-mlock", BOOL, "false",
-            "Keep what the process has read into memory there, pages of the database included.");
+        "Lock the memory of the process, including database pages, so that it is not paged out.");
     add("quota-backend-bytes", INT64, "0",
             "Size of the database at which writes stop with an alarm; negative for no limit.")
         .unit("bytes").shown("0 (2 GiB)");
     add("compact-at-quota", BOOL, "false",
         "When the quota stops writes, compact the history that is older than five minutes, defragment, and clear"
-            + "\nthe alarm. The same on all members.");
+            + "\nthe alarm. The same on all members.")
+        .own();
     add("quota-file", STRING, "",
-        "YAML file with limits of bytes and keys by prefix. It is reloaded when it changes. The same on all members.");
+        "YAML file with limits of bytes and keys by prefix. It is reloaded when it changes. The same on all members.")
+        .own();
     add("backend-bbolt-freelist-type", STRING, "map",
             "map or array. Without effect: free pages are tracked in one way, and the file is the same.")
         .words("map", "array").inert();
@@ -200,19 +201,21 @@ final class FlagTable {
             "Longest wait before writes are committed to the database file.")
         .shown("100ms");
     add("backend-batch-limit", INT, "0",
-            "Writes after which they are committed to the database file.")
+        "Number of writes that triggers a commit to the database file.")
         .shown("10000");
-    add("max-txn-ops", UINT, "128", "Operations a transaction may hold.");
+    add("max-txn-ops", UINT, "128", "Largest number of operations in a transaction.");
     add("max-request-bytes", UINT, "1572864", "Largest request that is accepted.").unit("bytes");
     add("max-concurrent-streams", UINT32, "4294967295", "Streams a client may have open on one connection.");
-    add("fair-admission", BOOL, "true", "Share the member fairly between clients, and delay those above their share.");
+    add("fair-admission", BOOL, "true", "Share the member fairly between clients, and delay those above their share.")
+        .own();
     add("send-clients-away", STRING, "known",
-            "Whose streams end when the member cannot serve: none, the clients known to resume them, or all.")
-        .words("none", "known", "all");
-    add("grpc-keepalive-min-time", DURATION, "5s", "Shortest time between two pings of a client.");
+        "Which streams end when the member cannot serve, so that their clients move to another member: none,"
+            + "\nknown (those of client libraries that are known to resume them), or all.")
+        .words("none", "known", "all").own();
+    add("grpc-keepalive-min-time", DURATION, "5s", "Shortest time that a client must leave between two pings.");
     add("grpc-keepalive-interval", DURATION, "2h0m0s",
             "Time between two pings of the server on a quiet connection, 0 for none.");
-    add("grpc-keepalive-timeout", DURATION, "20s", "Time to wait for the answer to a ping, 0 for ever.");
+    add("grpc-keepalive-timeout", DURATION, "20s", "Time to wait for the answer to a ping, 0 for no limit.");
     add("socket-reuse-port", BOOL, "false", "Listen with SO_REUSEPORT.").yaml("socket-options.reuse-port");
     add("socket-reuse-address", BOOL, "false", "Listen with SO_REUSEADDR, as is always done.")
         .yaml("socket-options.reuse-address");
@@ -223,20 +226,21 @@ final class FlagTable {
     add("raft-write-timeout", DURATION, "5s",
             "Write timeout of connections between members; at least 5s.")
         .yaml("");
-    add("feature-gates", GATES, "", "Features to turn on or off, as Name=true|false,...");
+    add("feature-gates", GATES, "", "Feature gates to turn on or off, as a list of Name=true or Name=false.");
   }
 
   private void clustering() {
     group("Clustering");
-    add("initial-advertise-peer-urls", URLS, "http://localhost:2380", "Peer URLs told to the other members.");
+    add("initial-advertise-peer-urls", URLS, "http://localhost:2380",
+        "URLs at which the other members reach this member.");
     add("initial-cluster", STRING, "default=http://localhost:2380",
             "The members to bootstrap with, as name=url,name=url.");
     add("initial-cluster-state", CLUSTER_STATE, "new",
-            "new to bootstrap a cluster, existing to join one; these have no meaning once there is data."
-                + "\nauto to found or join as needed, also after the loss of the data directory.");
+        "Use `new` to bootstrap a cluster, or `existing` to join one. Both are ignored once the member has data."
+            + "\nOnly Kvorum has `auto`, which founds or joins as needed, also after the loss of the data directory.");
     add("initial-cluster-token", STRING, "etcd-cluster",
-            "Salt of cluster and member ids, so that two clusters never mix.");
-    add("advertise-client-urls", URLS, "http://localhost:2379", "Client URLs told to clients.");
+        "Text from which the cluster and member IDs are derived. Give each cluster its own token.");
+    add("advertise-client-urls", URLS, "http://localhost:2379", "URLs at which clients reach this member.");
     add("discovery-token", STRING, "",
             "Discovery: token of the cluster to bootstrap.")
         .yaml("discovery-config.token");
@@ -276,20 +280,21 @@ final class FlagTable {
     add("discovery-password", STRING, "",
             "Discovery: password of the user.")
         .yaml("discovery-config.client.auth.password");
-    add("discovery-fallback", FALLBACK, "exit", "What to do when discovery fails; only exit is left.").yaml("");
+    add("discovery-fallback", FALLBACK, "exit", "What to do when discovery fails. Only exit is supported.").yaml("");
     add("discovery-srv", STRING, "", "Domain whose DNS SRV records name the members to bootstrap with.");
     add("discovery-srv-name", STRING, "", "Suffix of the SRV service names to ask for.");
     add("strict-reconfig-check", BOOL, "true", "Refuse membership changes that would lose the quorum.");
-    add("pre-vote", BOOL, "true",
-            "Ask before an election whether it could be won, so that a returning member does not disturb.");
+    add("pre-vote", BOOL, "true", "Use Raft's pre-vote phase, so that a returning member does not depose the leader.");
     add("leader-priority", INT, "0",
-            "Of the healthy voters that reach all members, the one with the highest priority leads. May be negative.");
+            "Of the healthy voters that reach all members, the one with the highest priority leads. May be negative.")
+        .own();
     add("auto-compaction-retention", STRING, "0",
             "History to keep: a duration, or a number of hours or revisions; 0 turns compaction off.");
     add("auto-compaction-mode", STRING, "periodic",
             "What the retention counts: periodic for time, revision for revisions.")
         .words("periodic", "revision");
-    add("v2-deprecation", V2_DEPRECATION, "write-only", "Phase of the v2 store's end. Deprecated, without effect.");
+    add("v2-deprecation", V2_DEPRECATION, "write-only",
+        "Deprecation phase of the v2 store. Deprecated, without effect.");
   }
 
   private void security() {
@@ -305,17 +310,17 @@ final class FlagTable {
             "Key to use as a client, when it is not --key-file.")
         .yaml("client-transport-security.client-key-file");
     add("client-cert-auth", BOOL, "false",
-            "Ask clients for certificates.")
+        "Require clients to present a certificate that --trusted-ca-file verifies.")
         .yaml("client-transport-security.client-cert-auth");
     add("client-crl-file", STRING, "", "Revocation list of client certificates.").yaml("");
     add("client-cert-allowed-hostname", SET, "",
-            "Host names of which client certificates must carry one.")
+        "A client certificate must have one of these host names.")
         .yaml("client-transport-security.allowed-hostname");
     add("trusted-ca-file", STRING, "",
             "Certificate authorities of client certificates.")
         .yaml("client-transport-security.trusted-ca-file");
     add("auto-tls", BOOL, "false",
-            "Serve clients with a certificate of our own making.")
+        "Serve clients with a generated, self-signed certificate.")
         .yaml("client-transport-security.auto-tls");
     add("peer-cert-file", STRING, "",
             "Certificate of the peer listeners.")
@@ -328,22 +333,21 @@ final class FlagTable {
             "Key to use towards other members, when it is not --peer-key-file.")
         .yaml("peer-transport-security.client-key-file");
     add("peer-client-cert-auth", BOOL, "false",
-            "Ask other members for certificates.")
+        "Require other members to present a certificate that --peer-trusted-ca-file verifies.")
         .yaml("peer-transport-security.client-cert-auth");
     add("peer-trusted-ca-file", STRING, "",
             "Certificate authorities of the other members.")
         .yaml("peer-transport-security.trusted-ca-file");
     add("peer-auto-tls", BOOL, "false",
-            "Serve other members with a certificate of our own making.")
+        "Serve other members with a generated, self-signed certificate.")
         .yaml("peer-transport-security.auto-tls");
-    add("self-signed-cert-validity", UINT, "1", "Years that certificates of our own making are valid.")
-        .unit("years");
+    add("self-signed-cert-validity", UINT, "1", "Years for which a self-signed certificate is valid.").unit("years");
     add("peer-crl-file", STRING, "", "Revocation list of peer certificates.").yaml("");
     add("peer-cert-allowed-cn", SET, "",
-            "Common names of which peer certificates must carry one.")
+        "A peer certificate must have one of these common names.")
         .yaml("peer-transport-security.allowed-cn");
     add("peer-cert-allowed-hostname", SET, "",
-            "Host names of which peer certificates must carry one.")
+        "A peer certificate must have one of these host names.")
         .yaml("peer-transport-security.allowed-hostname");
     add("peer-skip-client-san-verification", BOOL, "false",
             "Do not check the addresses in peer certificates.")
@@ -361,36 +365,40 @@ final class FlagTable {
     group("Auth");
     add("auth-token", STRING, "simple",
             "Kind of tokens, and its options: simple, or jwt,sign-method=...,pub-key=...");
-    add("bcrypt-cost", UINT, "10", "Work that hashing one password takes, 4 to 31.");
-    add("auth-token-ttl", UINT, "300", "Seconds that a simple token lives without use.")
-        .unit("seconds");
+    add("bcrypt-cost", UINT, "10", "Cost factor of bcrypt for password hashes, 4 to 31.");
+    add("auth-token-ttl", UINT, "300", "Seconds after which an unused simple token expires.").unit("seconds");
   }
 
   private void profilingMonitoring() {
     group("Profiling and monitoring");
     add("enable-ui", BOOL, "false",
-            "Serve the web console under /ui/, and refuse pages of other origins unless --cors is set to allow them.");
+            "Serve the web console under /ui/, and refuse pages of other origins unless --cors is set to allow them.")
+        .own();
     add("enable-pprof", BOOL, "false",
             "Serve flight recordings, thread dumps and heap histograms under /debug/pprof/, and the log's level.");
-    add("metrics", STRING, "basic", "basic, or extensive to add the latency histograms of each RPC.")
+    add("metrics", STRING, "basic",
+        "Detail of the metrics: basic, or extensive to add a latency histogram for each RPC.")
         .words("basic", "extensive");
     add("listen-metrics-urls", URLS, "", "Where else to serve /metrics and the health checks.");
   }
 
   private void logging() {
     group("Logging");
-    add("logger", STRING, "zap", "Shape of the log; only zap is left.").words("zap");
+    add("logger", STRING, "zap", "The logger. Only zap is supported.").words("zap");
     add("log-outputs", SET, "default", "Where to log: default, stderr, stdout, systemd/journal or paths.");
-    add("log-level", STRING, "info", "Least important lines to log: debug, info, warn, error, panic or fatal.")
+    add("log-level", STRING, "info",
+        "Lowest level to log: debug, info, warn, error, panic or fatal.")
         .words("debug", "info", "warn", "error", "panic", "fatal");
-    add("log-format", STRING, "json", "json or console.").words("json", "console");
+    add("log-format", STRING, "json", "Format of the log: json or console.").words("json", "console");
     add("enable-log-rotation", BOOL, "false", "Rotate the log; needs a single path in --log-outputs.");
     add("log-rotation-config-json", STRING, LOG_ROTATION,
             "How to rotate: megabytes, days and files to keep (0 keeps all), local time in names, gzip.");
     add("audit-log-path", STRING, "",
-        "File that gets a line of JSON for each change, log-in and refused request; empty for none.");
+        "File that gets a line of JSON for each change, log-in and refused request; empty for none.")
+        .own();
     add("audit-log-rotation-config-json", STRING, LOG_ROTATION,
-        "How to rotate the audit log, as --log-rotation-config-json does it for the log.");
+        "How to rotate the audit log, as --log-rotation-config-json does it for the log.")
+        .own();
     add("warning-unary-request-duration", DURATION, "300ms", "Requests that take longer are logged as warnings.");
   }
 
@@ -407,22 +415,25 @@ final class FlagTable {
 
   private void features() {
     group("Features");
-    add("corrupt-check-time", DURATION, "0s", "Time between comparisons of the members' data, 0 for none.");
-    add("compact-hash-check-time", DURATION, "1m0s", "Time between comparisons of the members' compacted data.");
+    add("corrupt-check-time", DURATION, "0s",
+        "Time between the leader's comparisons of the whole history, which each member must read; 0 for none.");
+    add("compact-hash-check-time", DURATION, "1m0s",
+        "Time between the comparisons of the feature gate CompactHashCheck.");
     add("compaction-batch-limit", INT, "0", "Revisions examined in one step of a compaction.").shown("10000");
     add("compaction-sleep-interval", DURATION, "0s", "Pause between steps of a compaction.").shown("10ms");
     add("watch-progress-notify-interval", DURATION, "0s",
-            "Time between progress notices on a quiet watch; at least 100ms.")
+        "Time between progress notifications on an idle watch; at least 100ms.")
         .shown("10m");
-    add("warning-apply-duration", DURATION, "100ms", "Applying that takes longer is logged as a warning.");
+    add("warning-apply-duration", DURATION, "100ms", "Requests that take longer to apply are logged as warnings.");
     add("bootstrap-defrag-threshold-megabytes", UINT, "0",
             "Defragment before serving if that frees at least this much, 0 for never.")
         .unit("megabytes");
-    add("warm-up-timeout", DURATION_WITH_DAYS, "1ms", "Without effect: a member needs no warm-up.").inert();
-    add("max-learners", INT, "1", "Learners that a cluster may have. The same on all members.");
+    add("warm-up-timeout", DURATION_WITH_DAYS, "1ms", "Without effect: a member needs no warm-up.").inert().own();
+    add("max-learners", INT, "1", "Largest number of learners in the cluster. The same on all members.");
     add("read-replica", BOOL, "false",
         "Join as a permanent learner that serves the whole client API. Includes --self-heal. All members need"
-            + "\na --max-learners of at least the number of read replicas plus one.");
+            + "\na --max-learners of at least the number of read replicas plus one.")
+        .own();
     add("downgrade-check-time", DURATION, "5s", "Without effect: the leader asks for all versions every 4s anyway.")
         .inert();
     healing();
@@ -432,52 +443,61 @@ final class FlagTable {
     group("Damage and self-healing");
     add("self-heal", BOOL, "false",
         "Replace lost or damaged data from the other members, defragment, clear NOSPACE, and give leadership away"
-            + "\nif the disk is slow. Includes --initial-cluster-state=auto.");
+            + "\nif the disk is slow. Includes --initial-cluster-state=auto.")
+        .own();
     add("self-heal-max-set-aside", UINT32, "5",
-        "Directories in <data-dir>/set-aside at which a damaged member waits for an operator. None is ever deleted.")
-        .needs("self-heal");
+        "With this many directories in <data-dir>/set-aside, a damaged member waits for an operator. The"
+            + "\nmember never deletes these directories.")
+        .needs("self-heal").own();
     add("self-heal-backoff", DURATION_WITH_DAYS, "30s",
         "Least time between two replacements of damaged data. It doubles with each directory that is set aside.")
-        .needs("self-heal");
-    add("self-heal-defrag-percent", UINT32, "50", "Free share of the database file at which it is defragmented.")
-        .needs("self-heal");
-    add("self-heal-defrag-min-bytes", SIZE, "67108864", "Free bytes that a defragmentation needs, too.")
-        .needs("self-heal");
+        .needs("self-heal").own();
+    add("self-heal-defrag-percent", UINT32, "50",
+        "Percentage of free space in the database file at which it is defragmented, 1 to 100.")
+        .needs("self-heal").own();
+    add("self-heal-defrag-min-bytes", SIZE, "67108864",
+        "Defragment only if the database file also has this many free bytes.")
+        .needs("self-heal").own();
     add("cluster-commands", BOOL, "false",
         "Allow `etcdctl cluster restore`, `recover` and `switchover`. With authentication, they need the root role.")
-        .needs("self-heal");
-    add("db-checksums", BOOL, "true", "Keep checksums of the database in a file beside it, and verify them.");
-    add("scrub-bytes-per-second", SIZE, "4194304", "Rate at which files are verified in the background, 0 for never.");
+        .needs("self-heal").own();
+    add("db-checksums", BOOL, "true", "Keep checksums of the database in a file beside it, and verify them.").own();
+    add("scrub-bytes-per-second", SIZE, "4194304", "Rate at which files are verified in the background, 0 for never.")
+        .own();
     add("hash-compare-interval", DURATION_WITH_DAYS, "1m0s",
-        "Time between comparisons with the other members, 0 for never.");
+        "Time between comparisons of this member's keys with those of the others, 0 for never.")
+        .own();
   }
 
   private void backup() {
     group("Continuous backup");
     add("backup-url", STRING, "",
-        "Where the cluster keeps snapshots and its log: file:///PATH or s3://BUCKET/PREFIX. The same on all members.");
+        "Where the cluster keeps snapshots and its log: file:///PATH or s3://BUCKET/PREFIX. The same on all members.")
+        .own();
     add("backup-key-file", STRING, "", "File with the keys that encrypt the backup; empty for no encryption.")
-        .needs("backup-url");
-    add("backup-auto-restore", BOOL, "false", "Restore the backup when all members are empty. Needs --self-heal.")
-        .needs("backup-url");
-    add("backup-interval", DURATION_WITH_DAYS, "2s", "Time between two uploads of the log.")
-        .needs("backup-url");
+        .needs("backup-url").own();
+    add("backup-auto-restore", BOOL, "false",
+        "Restore the backup when all members are empty. Needs --self-heal or --initial-cluster-state=auto.")
+        .needs("backup-url").own();
+    add("backup-interval", DURATION_WITH_DAYS, "2s",
+        "Time between two uploads of the log, 10ms to 1h.")
+        .needs("backup-url").own();
     add("backup-snapshot-interval", DURATION_WITH_DAYS, "6h0m0s", "Time between two full snapshots.")
-        .needs("backup-url");
+        .needs("backup-url").own();
     add("backup-retention", DURATION_WITH_DAYS, "168h0m0s",
-        "How far back the backup reaches; 0 to keep by count alone.")
-        .needs("backup-url");
+        "How far back the backup reaches. With 0, only --backup-retention-count applies.")
+        .needs("backup-url").own();
     add("backup-retention-count", UINT32, "3", "Snapshots that are kept with their log, whatever their age.")
-        .needs("backup-url");
+        .needs("backup-url").own();
     add("backup-buffer-bytes", SIZE, "67108864", "Memory for log entries while the store is slow or unavailable.")
-        .needs("backup-url");
+        .needs("backup-url").own();
   }
 
   private void unsafe() {
     group("Unsafe");
     add("force-new-cluster", BOOL, "false",
-            "Forget all other members and keep the data. Unsafe. If the previous start had it, too, it is ignored "
-                + "while a quorum answers.");
+        "Remove all other members and keep the data. Unsafe. If the previous start also had this flag, it is"
+            + "\nignored while a quorum answers.");
     add("unsafe-no-fsync", BOOL, "false",
             "Never wait for the disk. Unsafe: a crash loses acknowledged writes.");
   }
@@ -490,7 +510,7 @@ final class FlagTable {
         .yaml("");
     add("print-config", BOOL, "false",
             "Print every setting with its value and where that comes from, as a configuration file, and exit.")
-        .yaml("");
+        .yaml("").own();
     add("version", BOOL, "false", "Print the version and exit.").yaml("");
   }
 
@@ -525,6 +545,7 @@ final class FlagTable {
     private List<String> words = List.of();
     private String shownDefault;
     private boolean inert;
+    private boolean own;
     private String needs = "";
 
     Row(String name, FlagType type, String defaultText, String help) {
@@ -562,13 +583,18 @@ final class FlagTable {
       return this;
     }
 
+    Row own() {
+      own = true;
+      return this;
+    }
+
     Row needs(String flag) {
       needs = flag;
       return this;
     }
 
     Flag flag(String group) {
-      return new Flag(name, yamlKey, type, unit, words, defaultText, shownDefault, group, help, inert, needs);
+      return new Flag(name, yamlKey, type, unit, words, defaultText, shownDefault, group, help, inert, own, needs);
     }
   }
 }

@@ -58,6 +58,9 @@ public final class Usage {
       }
       text.append("  --").append(flag.name()).append(" '").append(flag.shownDefault()).append("'\n");
       flag.help().lines().forEach(line -> text.append("    ").append(line).append('\n'));
+      if (flag.own()) {
+        text.append("    Only in Kvorum.\n");
+      }
       if (flag.type() == FlagType.GATES) {
         appendGates(text);
       }
@@ -68,7 +71,7 @@ public final class Usage {
   private static void appendGates(StringBuilder text) {
     for (FeatureGates.Gate gate : FeatureGates.Gate.values()) {
       text.append("      ").append(gate.name()).append("=true|false (").append(gate.stage()).append(", default ")
-          .append(gate.byDefault()).append(")\n");
+          .append(gate.byDefault()).append(")\n        ").append(gate.help()).append('\n');
     }
   }
 }

@@ -48,7 +48,7 @@ public final class AuditLog implements AuditListener {
 
   private AuditLog(RotatingFile file, Clock clock, MetricsRegistry metrics) {
     this.clock = clock;
-    this.lost = metrics.counter("kvorum_audit_lines_lost_total", "Lines that the audit log had no room for.");
+    this.lost = metrics.counter("kvorum_audit_lines_lost_total", "Lines that the audit log has dropped.");
     this.writer = new LineWriter(file, this::lossLine);
   }
 

@@ -46,7 +46,7 @@ public final class RpcMetrics {
     received = registry.counters("grpc_server_msg_received_total", "Messages received.", labels);
     sent = registry.counters("grpc_server_msg_sent_total", "Messages sent.", labels);
     duration =
-        extensive ? registry.histograms("grpc_server_handling_seconds", "Time of a call.", SECONDS, labels) : null;
+        extensive ? registry.histograms("grpc_server_handling_seconds", "Call latency.", SECONDS, labels) : null;
   }
 
   /// Lists the method's metrics with zeros, before its first call.

@@ -71,7 +71,7 @@ public final class ProcessMetrics {
     gauge("process_virtual_memory_bytes", "Bytes of address space.", () -> stat(22));
     gauge("process_virtual_memory_max_bytes", "Bytes of address space allowed.",
         () -> limit("Max address space", UNLIMITED_BYTES));
-    gauge("process_resident_memory_bytes", "Bytes of memory.", ProcessMetrics::residentBytes);
+    gauge("process_resident_memory_bytes", "Bytes of resident memory.", ProcessMetrics::residentBytes);
     double started = ManagementFactory.getRuntimeMXBean().getStartTime() / 1000.0;
     gauge("process_start_time_seconds", "When the process started, in Unix seconds.", () -> started);
   }
@@ -93,7 +93,7 @@ public final class ProcessMetrics {
   }
 
   private void runtime() {
-    registry.gauges("go_info", "1 for the runtime; a JVM names itself here.", "version")
+    registry.gauges("go_info", "1 for the runtime; the label has the Java version.", "version")
         .labels("java" + Runtime.version()).set(1);
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     gauge("go_goroutines", "Threads of the JVM; virtual ones not counted.", threads::getThreadCount);
