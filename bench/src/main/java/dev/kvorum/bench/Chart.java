@@ -26,7 +26,7 @@ record Chart(List<String> head, List<List<String>> rows) {
       """
       set logscale xy
       set grid linetype 1 linewidth 1 linecolor '#e5e5e5'
-      set key top left reverse Left
+      set key below samplen 2
       set autoscale xfix
       set xlabel '%s'
       array titles = ['%s', '%s']
@@ -45,6 +45,7 @@ record Chart(List<String> head, List<List<String>> rows) {
       set xrange [0:*]
       set yrange [|$rows| - 0.5:-0.5]
       set ytics scale 0
+      unset xtics
       set key above
       set rmargin 7
       set style fill solid noborder
@@ -56,7 +57,7 @@ record Chart(List<String> head, List<List<String>> rows) {
   /// @throws IllegalStateException if a cell lacks the figure of a server
   String script() {
     if (rows.stream().allMatch(row -> row.getFirst().matches("[\\d,]+"))) {
-      return STYLE.formatted(340)
+      return STYLE.formatted(380)
           + data(row -> medians(row.get(1)) + " " + medians(row.get(2)) + " " + row.getFirst())
           + LINES.formatted(head.get(0), head.get(1), head.get(2));
     }
