@@ -588,7 +588,7 @@ class SeveralMembersTest {
   }
 
   @Test
-  void aJwtOfALaterAuthRevisionCannotRead() throws Exception {
+  void aJwtOfALaterAuthRevisionReadsAndWrites() throws Exception {
     String options = "jwt,sign-method=HS256,priv-key=" + Files.writeString(directory.resolve("secret"), "secret");
     found(1, "--bcrypt-cost=4", "--auth-token=" + options);
     EtcdServer server = server("m0");
@@ -600,10 +600,8 @@ class SeveralMembersTest {
     RangeRequest range = RangeRequest.newBuilder().setKey(bytes("k")).build();
     TxnRequest txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestRange(range)).build();
 
-    String old = EtcdError.AUTH_OLD_REVISION.message();
-    assertThatThrownBy(() -> kv.range(range)).hasMessageContaining(old);
-    assertThatThrownBy(() -> kv.rangeStream(range).next()).hasMessageContaining(old);
-    assertThatThrownBy(() -> kv.txn(txn)).hasMessageContaining(old);
+    assertThat(kv.range(range).getCount()).isEqualTo(1);
+    assertThat(kv.txn(txn).getSucceeded()).isTrue();
     // etcd applies the writes of such a token, and all members must agree
     kv.put(PutRequest.newBuilder().setKey(bytes("k")).setValue(bytes("new")).setPrevKv(true).build());
     assertThat(read(server, signIn(server, "ann"))).isEqualTo("new");

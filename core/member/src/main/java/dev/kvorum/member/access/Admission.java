@@ -60,18 +60,7 @@ public final class Admission {
 
   /// Checks the current permissions for `request`, ignoring the keys of leases. Returns null if it is allowed.
   public @Nullable EtcdError refusal(Request request, Caller caller) {
-    AuthView now = rights.get();
-    if (!now.isEnabled()) {
-      return null;
-    }
-    EtcdError refusal = judge(caller).refusal(request);
-    // As in etcd, a JWT of a later auth revision cannot read. A write is checked when its entry is applied.
-    boolean isAhead = caller.login().signedAt() > now.revision();
-    return refusal == null && isAhead && isRead(request) ? EtcdError.AUTH_OLD_REVISION : refusal;
-  }
-
-  private static boolean isRead(Request request) {
-    return request instanceof Request.Range || request instanceof Request.Txn txn && txn.readOnly();
+    return rights.get().isEnabled() ? judge(caller).refusal(request) : null;
   }
 
   /// The caller's current rights, without regard to the keys of leases.
