@@ -45,6 +45,10 @@
       <artifactId>client</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-socks</artifactId>
+    </dependency>
+    <dependency>
       <!-- with the rest of Netty -->
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http2</artifactId>

@@ -44,7 +44,7 @@ public record HttpProxy(String scheme, String host, int port, @Nullable String u
       return null;
     }
     String scheme = url.group("scheme") == null ? "http" : url.group("scheme").toLowerCase(Locale.ROOT);
-    int usualPort = grpc || scheme.equals("https") ? 443 : 80;
+    int usualPort = grpc || scheme.equals("https") ? 443 : scheme.startsWith("socks5") ? 1080 : 80;
     try {
       return new HttpProxy(
           scheme,

@@ -5,7 +5,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -15,8 +14,8 @@ import io.netty.util.concurrent.Promise;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
-/// Makes a connection to an HTTP proxy lead to a target, as Go's HTTP client does: through a `CONNECT` tunnel for TLS,
-/// and with absolute URLs for plain HTTP.
+/// Makes a connection to a proxy lead to a target, as Go's HTTP client does. An HTTP proxy gets a `CONNECT` for TLS,
+/// and absolute URLs for plain HTTP.
 public final class ProxyRoute {
   private static final long TUNNEL_SECONDS = 10;
 
@@ -34,18 +33,20 @@ public final class ProxyRoute {
             connection.close();
           }
         });
-    if (!proxy.scheme().equals("http")) {
+    if (proxy.scheme().matches("socks5h?")) {
+      connection.pipeline().addFirst(new SocksHandshake(opened, proxy, target));
+    } else if (!proxy.scheme().equals("http")) {
       return opened.setFailure(new IOException("unsupported proxy scheme \"" + proxy.scheme() + '"'));
-    }
-    if (!tls) {
+    } else if (!tls) {
       connection.pipeline().addLast(new AbsoluteUrls(proxy, target));
       return opened.setSuccess(connection);
-    }
-    try {
-      ByteBuf request = Unpooled.wrappedBuffer(proxy.connectRequest(target));
-      connection.pipeline().addFirst(new TunnelResponse(opened)).firstContext().writeAndFlush(request);
-    } catch (IOException e) {
-      return opened.setFailure(e);
+    } else {
+      try {
+        ByteBuf request = Unpooled.wrappedBuffer(proxy.connectRequest(target));
+        connection.pipeline().addFirst(new TunnelResponse(opened)).firstContext().writeAndFlush(request);
+      } catch (IOException e) {
+        return opened.setFailure(e);
+      }
     }
     Runnable late = () -> opened.tryFailure(new IOException("i/o timeout"));
     Future<?> deadline = connection.eventLoop().schedule(late, TUNNEL_SECONDS, TimeUnit.SECONDS);
@@ -75,12 +76,11 @@ public final class ProxyRoute {
   }
 
   /// A TLS server sends nothing before the client's hello, so no bytes follow the response.
-  private static final class TunnelResponse extends ChannelInboundHandlerAdapter {
-    private final Promise<Channel> opened;
+  private static final class TunnelResponse extends ProxyHandshake {
     private final StringBuilder head = new StringBuilder();
 
     TunnelResponse(Promise<Channel> opened) {
-      this.opened = opened;
+      super(opened);
     }
 
     @Override
@@ -89,24 +89,12 @@ public final class ProxyRoute {
       try {
         while (bytes.isReadable() && !opened.isDone()) {
           if (HttpProxy.isTunnelOpen(head.append((char) bytes.readUnsignedByte()))) {
-            context.pipeline().remove(this);
-            opened.setSuccess(context.channel());
+            succeed(context);
           }
         }
       } finally {
         bytes.release();
       }
-    }
-
-    @Override
-    public void channelInactive(ChannelHandlerContext context) {
-      opened.tryFailure(new IOException("unexpected EOF"));
-      context.fireChannelInactive();
-    }
-
-    @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      opened.tryFailure(cause);
     }
   }
 }
