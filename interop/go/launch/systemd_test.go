@@ -1,58 +1,21 @@
 package launch
 
 import (
-	"os"
-	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
-	"syscall"
 	"testing"
 
 	"kvorum.dev/interop/harness"
 )
 
-// machine is the process ID of a systemd that is the first process of its own namespaces.
-type machine string
+type machine struct{ harness.Machine }
 
-// boot starts a machine with the newest build, in a cgroup below the test's own. It ends with the test.
+// boot starts a machine with the newest build.
 func boot(t *testing.T) machine {
 	t.Helper()
 	harness.LongTier(t)
-	harness.NeedsNamespaces(t)
-	harness.Needs(t, "curl", "findmnt", "ip", "nsenter", "pgrep", "systemctl")
-	parent := sh(t, `printf %s "$(findmnt -nfo TARGET -t cgroup2)$(sed -n 's/^0:://p' /proc/self/cgroup)"`)
-	if !strings.HasPrefix(parent, "/sys/") {
-		t.Skip("needs cgroup v2")
-	}
-	cgroup, err := os.MkdirTemp(parent, "kvorum-test-")
-	harness.Must(t, err)
-	command := exec.Command("sh", "-ec", `echo $$ >"$0/cgroup.procs"
-exec unshare --pid --fork --kill-child --mount --cgroup --net --uts --ipc "$@"`,
-		cgroup, filepath.Join("testdata", "boot-systemd"), built(), t.TempDir())
-	command.Stderr = os.Stderr
-	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	harness.Must(t, command.Start())
-	t.Cleanup(func() {
-		_ = command.Process.Kill()
-		_ = command.Wait()
-		await(t, "the cgroup is removed", func() bool {
-			return exec.Command("find", cgroup, "-type", "d", "-delete").Run() == nil
-		})
-	})
-	var m machine
-	await(t, "systemd runs", func() bool {
-		child, _ := exec.Command("pgrep", "-x", "systemd", "-P", strconv.Itoa(command.Process.Pid)).Output()
-		m = machine(strings.TrimSpace(string(child)))
-		return m != "" && m.run("systemctl is-active systemd-journald").Status == 0
-	})
-	return m
-}
-
-func (m machine) run(script string, arguments ...string) harness.Outcome {
-	return harness.Run(3*patience, "", nil, append([]string{
-		"nsenter", "--all", "--target", string(m), "env", "-i", "PATH=/usr/local/bin:/usr/bin:/usr/sbin", "sh", "-euc", script, "sh",
-	}, arguments...)...)
+	harness.Needs(t, "curl", "ip", "systemctl")
+	return machine{harness.Boot(t, filepath.Join("testdata", "boot-systemd"), built(), t.TempDir())}
 }
 
 // tryUnits runs the server as `etcd.service`, then the tools as `tools.service`, both with the settings $1. It prints
@@ -91,7 +54,7 @@ ExecStart=etcdutl snapshot restore saved --data-dir restored
 ExecStart=bolt check restored/member/snap/db`
 
 func (m machine) try(settings, archivesUnit, tools string) string {
-	o := m.run(tryUnits, strings.ReplaceAll(settings, "; ", "\n"), archivesUnit, tools)
+	o := m.Run(tryUnits, strings.ReplaceAll(settings, "; ", "\n"), archivesUnit, tools)
 	return o.Stdout + o.Stderr
 }
 
@@ -130,8 +93,8 @@ func TestUnderSystemdTheProgramsWorkOrNameTheSetting(t *testing.T) {
 
 	// The server and the tool, if there is one, each name the first setting.
 	const restore = "etcdutl snapshot restore /run/saved --data-dir "
-	m.run("cp /var/lib/etcd/saved /run; chmod 644 /run/saved; mkdir -m 777 /srv /home/data /tmp/logs")
-	m.run("ip address add 192.0.2.1/32 dev lo")
+	m.Run("cp /var/lib/etcd/saved /run; chmod 644 /run/saved; mkdir -m 777 /srv /home/data /tmp/logs")
+	m.Run("ip address add 192.0.2.1/32 dev lo")
 	for _, c := range []struct{ settings, tool string }{
 		{"MemoryDenyWriteExecute=yes", "etcdctl version"},
 		{"NoExecPaths=/opt/kvorum/runtime", "etcdctl version"},
@@ -177,7 +140,7 @@ func TestTheJournalGetsEtcdsFieldsAndPriorities(t *testing.T) {
 	for _, format := range []string{"json", "console"} {
 		m.try("Environment=ETCD_LOG_OUTPUTS=systemd/journal ETCD_LOG_FORMAT="+format+" ETCD_NAME="+format, "yes", "ExecStart=/bin/true")
 		for priority, message := range map[string]string{"4": "single port", "6": "closed etcd server"} {
-			o := m.run(`journalctl -t etcd -u etcd -o cat PRIORITY=$1 _TRANSPORT=journal | grep "$2" | tail -n 1`, priority, message)
+			o := m.Run(`journalctl -t etcd -u etcd -o cat PRIORITY=$1 _TRANSPORT=journal | grep "$2" | tail -n 1`, priority, message)
 			if o.Stdout == "" || strings.HasPrefix(o.Stdout, "{") != (format == "json") {
 				t.Errorf("%s, priority %s: %q %s", format, priority, o.Stdout, o.Stderr)
 			}
@@ -188,7 +151,7 @@ func TestTheJournalGetsEtcdsFieldsAndPriorities(t *testing.T) {
 // The script is that of Debian's package, on a machine that seems to have no systemd.
 func TestDebiansInitScriptStartsFindsAndStopsTheServer(t *testing.T) {
 	harness.Needs(t, "/lib/init/init-d-script", "/sbin/start-stop-daemon")
-	o := boot(t).run(`mkdir -p /etc/init.d /var/lib/etcd; chown etcd /var/lib/etcd; ln -s /run /var/run
+	o := boot(t).Run(`mkdir -p /etc/init.d /var/lib/etcd; chown etcd /var/lib/etcd; ln -s /run /var/run
 printf '%s\n' '#!/bin/sh /lib/init/init-d-script' NAME=etcd DAEMON=/usr/local/bin/etcd \
   'START_ARGS="--chuid etcd --make-pidfile --background"' 'export ETCD_DATA_DIR=/var/lib/etcd/default' >/etc/init.d/etcd
 chmod +x /etc/init.d/etcd

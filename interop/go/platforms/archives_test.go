@@ -11,26 +11,33 @@ import (
 	"kvorum.dev/interop/harness"
 )
 
-// unpack returns the top directory of the archive whose name ends with suffix.
-func unpack(t *testing.T, suffix, into string) string {
+// released returns the file of the release whose name matches the pattern.
+func released(t *testing.T, pattern string) string {
 	t.Helper()
 	harness.LongTier(t)
 	dir := cmp.Or(os.Getenv("KVORUM_ARCHIVES"), filepath.Join(harness.Root(), "dist", "target", "release"))
-	archives, _ := filepath.Glob(filepath.Join(dir, "kvorum-*-"+suffix))
-	if len(archives) == 0 {
-		t.Skipf("needs kvorum-VERSION-%s in %s, which dist/release makes", suffix, dir)
+	files, _ := filepath.Glob(filepath.Join(dir, pattern))
+	if len(files) == 0 {
+		t.Skipf("needs %s in %s, which dist/release makes", pattern, dir)
 	}
-	if len(archives) > 1 {
-		t.Fatalf("several versions: %v", archives)
+	if len(files) > 1 {
+		t.Fatalf("several versions: %v", files)
 	}
+	return files[0]
+}
+
+// unpack returns the top directory of the archive whose name ends with suffix.
+func unpack(t *testing.T, suffix, into string) string {
+	t.Helper()
+	archive := released(t, "kvorum-*-"+suffix)
 	into = filepath.Join(into, "with space")
 	harness.Must(t, os.MkdirAll(into, 0o755))
 	if strings.HasSuffix(suffix, ".zip") {
-		harness.MustRun(t, "unzip", "-q", archives[0], "-d", into)
+		harness.MustRun(t, "unzip", "-q", archive, "-d", into)
 	} else {
-		harness.MustRun(t, "tar", "-xzf", archives[0], "-C", into)
+		harness.MustRun(t, "tar", "-xzf", archive, "-C", into)
 	}
-	name := strings.TrimSuffix(strings.TrimSuffix(filepath.Base(archives[0]), ".zip"), ".tar.gz")
+	name := strings.TrimSuffix(strings.TrimSuffix(filepath.Base(archive), ".zip"), ".tar.gz")
 	return filepath.Join(into, name)
 }
 
