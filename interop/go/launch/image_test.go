@@ -87,6 +87,25 @@ func TestTheImageRunsThePodOfKubeadm(t *testing.T) {
 	}
 }
 
+// The command and the variables are those that etcd-operator gives its first pod, with other listen addresses.
+func TestTheImageRunsThePodOfEtcdOperator(t *testing.T) {
+	harness.LongTier(t)
+	needsContainers(t)
+	const host = "kvorum-0.kvorum.default.svc.cluster.local"
+	image, hosts, data := filepath.Join(t.TempDir(), "image.tar"), filepath.Join(t.TempDir(), "hosts"), t.TempDir()
+	sh(t, `"$@"`, filepath.Join(harness.Root(), "dist", "image"), archive(t), image)
+	harness.Must(t, os.WriteFile(hosts, []byte("127.0.0.1 "+host+"\n"), 0o644))
+	c := pod{[]string{
+		"env", "ETCD_DATA_DIR=/var/lib/etcd", "ETCD_INITIAL_CLUSTER_STATE=new", "ETCD_INITIAL_CLUSTER=kvorum-0=http://" + host + ":12380",
+		"/usr/local/bin/etcd", "--name=kvorum-0",
+		"--listen-peer-urls=http://127.0.0.1:12380", "--initial-advertise-peer-urls=http://" + host + ":12380",
+		"--listen-client-urls=http://127.0.0.1:12379", "--advertise-client-urls=http://" + host + ":12379",
+	}, 0, map[string]string{"/etc/hosts": hosts, "/var/lib/etcd": data}, 512 << 20}.run(t, unpackImage(t, image))
+	c.awaitProbe(t, "http://127.0.0.1:12379/readyz")
+	c.exec(t, "etcdctl", "--endpoints="+host+":12379", "--dial-timeout=2m", "--command-timeout=2m", "endpoint", "health", "--cluster")
+	harness.Glob(t, filepath.Join(data, "member", "wal", "*.wal"))
+}
+
 func mustServeIn(t *testing.T, p pod, bundle string) {
 	c := p.run(t, bundle)
 	c.awaitProbe(t, "http://127.0.0.1:2381/readyz")
