@@ -52,6 +52,17 @@ def move_anchors_to_headings(app: Sphinx, name: str, template: str, context: dic
         context["body"] = re.sub(r'<section( id="[^"]+")>(\n.*?<h[2-6])>', r"<section>\2\1>", context["body"])
 
 
+def weigh_for_search(app: Sphinx, name: str, template: str, context: dict[str, str], page: object) -> None:
+    """The search lists the pages for an emergency first, and the internals last."""
+    for pages, weight in [
+        ("docs/operating/(recovery|troubleshooting)", 3),
+        ("ARCHITECTURE|CHANGELOG|docs/(adr|SIMULATION|BUGS)|core|interop|bench", 0.2),
+    ]:
+        if re.match(pages, name):
+            context["body"] = f'<div data-pagefind-weight="{weight}">{context["body"]}</div>'
+
+
 def setup(app: Sphinx) -> None:
     app.connect("doctree-read", resolve_directory_links)
     app.connect("html-page-context", move_anchors_to_headings)
+    app.connect("html-page-context", weigh_for_search)
