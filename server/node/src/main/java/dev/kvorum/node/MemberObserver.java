@@ -55,7 +55,7 @@ final class MemberObserver implements Lifecycle, Meters, WatchMetrics {
         .addKeyValue("error", "the member has been permanently removed from the cluster")
         .log("server error");
     LOG.atWarn()
-        .addKeyValue("next", "keep the directory unless the remaining members have a quorum")
+        .addKeyValue("next", "remove the directory only if the remaining members have a quorum")
         .log("data-dir used by this member must be removed");
     removed.complete(null);
   }

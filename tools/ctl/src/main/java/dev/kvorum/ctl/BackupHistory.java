@@ -21,7 +21,7 @@ record BackupHistory(String name, long lastRevision, long lastTimeMillis) {
     if (candidates.size() == 1) {
       return candidates.getFirst();
     }
-    StringBuilder message = new StringBuilder("the URL holds several backups; choose with --backup-history:");
+    StringBuilder message = new StringBuilder("the URL holds several timelines; choose with --backup-history:");
     for (BackupHistory history : all) {
       message.append("\n  ").append(history.name).append(", up to ").append(history.end());
     }

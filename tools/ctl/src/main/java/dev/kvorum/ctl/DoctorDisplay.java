@@ -86,7 +86,7 @@ final class DoctorDisplay {
       print(report.placement().replicas().line());
     }
     showPlacement(report.placement());
-    showSentences("Before a move back:", report.beforeMoveBack());
+    showSentences("Before a move back (otherwise do nothing):", report.beforeMoveBack());
     showSentences("Not checked:", report.unchecked());
   }
 

@@ -148,7 +148,8 @@ record DoctorReport(
             new Finding(
                 Problem.ENDPOINT_DOWN, false, 0,
                 "The endpoint " + endpoint + " has failed: " + EndpointAnswers.reason(failure.getValue()) + ".",
-                "Compare the endpoint with the members' client URLs, and check the network from this machine.",
+                "Compare the endpoint with the members' client URLs, and check the network from this machine."
+                    + " After a recovery, start the lost members again.",
                 new Step(0, endpoint, "member list --consistency=s -w table")));
       }
     }

@@ -96,7 +96,7 @@ final class KeyHistory {
     BackupHistory chosen = BackupHistory.choose(histories, clusterId);
     backup = chosen;
     if (histories.size() > 1) {
-      warn("reading " + chosen.name() + " of " + histories.size() + " backups; --backup-history chooses another");
+      warn("reading " + chosen.name() + " of " + histories.size() + " timelines; --backup-history chooses another");
     }
     if (lastRevision == 0) {
       warn("the cluster does not answer. Reading only the backup " + chosen.name() + ", up to " + chosen.end());

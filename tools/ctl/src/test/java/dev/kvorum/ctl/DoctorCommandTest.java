@@ -136,7 +136,7 @@ class DoctorCommandTest {
   void aLearnerThatDoesNotAnswerIsNamedBeforeAMoveBack() {
     tool.run("member add silent --learner --peer-urls http://127.0.0.1:" + Ports.reserve());
     assertThat(tool.run("doctor").out())
-        .containsPattern("Before a move back:\n  Remove learner \\p{XDigit}+ if it is a read replica");
+        .containsPattern("Before a move back .*:\n  Remove learner \\p{XDigit}+ if it is a read replica");
   }
 
   @Test
@@ -148,7 +148,7 @@ class DoctorCommandTest {
       assertThat(sparse.run("compaction --physical 10").status()).isZero();
       Outcome before = sparse.run("doctor");
       assertThat(before.status()).as(before.out()).isZero();
-      assertThat(before.out()).contains("Before a move back:\n  Defragment member ");
+      assertThat(before.out()).contains("Before a move back (otherwise do nothing):\n  Defragment member ");
       assertThat(sparse.run("doctor -w json").out()).contains("\"before_move_back\":[\"Defragment member ");
 
       assertThat(sparse.run("defrag").status()).isZero();

@@ -130,7 +130,8 @@ final class QuorumRules {
     }
     return new Finding(
         Problem.EVEN_VOTERS, false, 0, message,
-        "Set NAME and PEER_URL for one more member. Add it as a learner, start it, and promote it.",
+        "Set NAME and PEER_URL for one more member. Add it as a learner, start it, and promote it. With"
+            + " --self-heal, only start it: it joins by itself.",
         cluster.etcdctl("member add \"${NAME:?}\" --learner --peer-urls=\"${PEER_URL:?}\""));
   }
 }

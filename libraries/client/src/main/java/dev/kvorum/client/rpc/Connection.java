@@ -76,6 +76,7 @@ final class Connection {
   private IOException read() {
     FrameReader frames = new FrameReader(line.in());
     String stage = "error reading server preface: ";
+    String hint = line.encrypted() ? "" : " (the server may require TLS)";
     Future<?> limit =
         cluster.after(PREFACE_NANOS, () -> close(new IOException("error reading server preface: i/o timeout")));
     try {
@@ -86,13 +87,14 @@ final class Connection {
       }
       handle(frames, true);
       stage = "error reading from server: ";
+      hint = "";
       while (true) {
         frames.next();
         handle(frames, false);
       }
     } catch (IOException e) {
       int code = e instanceof ConnectionError error ? error.code() : Frame.NO_ERROR;
-      return close(new IOException(stage + FailureText.of(e), e), code);
+      return close(new IOException(stage + FailureText.of(e) + hint, e), code);
     } catch (RuntimeException | Error e) { // for example no memory for a response; the callers must not wait for ever
       return close(new IOException("transport: " + e, e), Frame.INTERNAL_ERROR);
     } finally {

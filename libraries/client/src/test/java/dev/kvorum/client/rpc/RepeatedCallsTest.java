@@ -107,6 +107,17 @@ class RepeatedCallsTest extends ScriptedTest {
   }
 
   @Test
+  void aServerThatHangsUpBeforeItsPrefaceMayRequireTls() throws Exception {
+    Cluster cluster = connect();
+    server.accept().close();
+    try (Talk retry = server.accept()) {
+      retry.await(Frame.SETTINGS);
+      assertThat(failureOf(cluster.ask(PUT, REQUEST, CallOptions.within(Duration.ofMillis(10)))))
+          .hasStackTraceContaining("the server may require TLS");
+    }
+  }
+
+  @Test
   void aTimeoutSaysWhatTheCallWaitedFor() throws Exception {
     CallOptions briefly = CallOptions.within(Duration.ofMillis(10));
     Cluster cluster = connect();
