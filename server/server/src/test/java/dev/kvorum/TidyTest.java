@@ -61,6 +61,20 @@ class TidyTest {
     assertThat(dead).isEmpty();
   }
 
+  /// A table's first cell may be another hexadecimal ID.
+  @Test
+  void onlyTheFiguresAndTheListOfReleasesNameCommits() throws IOException {
+    Pattern commit = Pattern.compile("[Cc]ommit `?[0-9a-f]{7,}|(?<!\n\\| )`(?=\\d*[a-f])[0-9a-f]{7,10}`");
+    List<String> pages = new ArrayList<>();
+    try (Stream<Path> walk = Files.walk(ROOT)) {
+      for (Path page : walk.filter(TidyTest::isOurDocument).toList()) {
+        commit.matcher(Files.readString(page)).results().forEach(found -> pages.add(ROOT.relativize(page).toString()));
+      }
+    }
+    pages.removeIf("tests/released/README.md"::equals);
+    assertThat(pages).containsExactly("docs/PERFORMANCE.md");
+  }
+
   @Test
   void namesSayWhatThingsAre() throws IOException {
     assertThat(sources("main"))
