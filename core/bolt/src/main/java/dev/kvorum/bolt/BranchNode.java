@@ -81,6 +81,11 @@ final class BranchNode extends Node {
     return child;
   }
 
+  /// Discards the node of child `i`, which must be unchanged, so that the commit keeps its page.
+  void keepPage(int i) {
+    childNodes[i] = null;
+  }
+
   /// Page `id` as a node without a parent.
   static Node nodeOf(Pages pages, long id) throws CorruptionException {
     long at = pages.at(id);

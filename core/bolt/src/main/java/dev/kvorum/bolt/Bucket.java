@@ -160,6 +160,32 @@ public final class Bucket {
     put(leaf, found, key, value, 0);
   }
 
+  /// Puts a key that is greater than all others. If this is the transaction's first change to the bucket, and the last
+  /// leaf spans several pages, the key begins a new leaf. The commit then neither rewrites nor frees those pages.
+  public void append(byte[] key, byte[] value) throws CorruptionException {
+    checkWritable();
+    LeafNode last = changed ? null : leafFor(key);
+    if (last == null || last.pageSpan <= 1) {
+      put(key, value);
+      return;
+    }
+    Invariant.check(last == lastLeaf && last.compareKey(last.count - 1, key) < 0, "appended keys do not ascend");
+    Invariant.check(key.length <= KEY_BYTES_MAX, "a key of too many bytes");
+    BranchNode parent = last.parent;
+    if (parent == null) {
+      parent = new BranchNode();
+      parent.append(last.data, last.keyAt(0), last.keyLength(0), last.pageId);
+      rootNode = parent;
+    } else {
+      parent.keepPage(parent.count - 1);
+    }
+    LeafNode next = new LeafNode();
+    next.append(key, value, 0);
+    parent.insert(parent.count, next);
+    lastLeaf = next;
+    noteChange();
+  }
+
   /// Keys in ascending order, each with its value, one at a time.
   public interface Pairs {
     /// Moves on. @return false at the end

@@ -12,9 +12,7 @@ import java.util.SplittableRandom;
 /// Makes the features of an [AllFeaturesCluster] act under load, so that they leave their files and log entries.
 record FeatureUse(AllFeaturesCluster members, Load load) {
   private static final int CLIENT = 80;
-
-  /// A defragmentation leaves the room of a few values free, which must be small beside the quota.
-  private static final int LARGE_BYTES = AllFeaturesCluster.QUOTA_BYTES / 64;
+  private static final int LARGE_BYTES = AllFeaturesCluster.QUOTA_BYTES / 16;
 
   void run(SplittableRandom random) {
     Node replica = members.addReplica();
@@ -56,7 +54,7 @@ record FeatureUse(AllFeaturesCluster members, Load load) {
   /// `--compact-at-quota` would wait five minutes, so `etcdctl` proposes the same log entry. The members do the rest.
   private void fillDatabase() {
     Node node = members.voters().getFirst();
-    for (int i = 0; i < 40; i++) {
+    for (int i = 0; i < 10; i++) {
       putUntilAcknowledged(node, "large", LARGE_BYTES);
     }
     members.awaitBackup();

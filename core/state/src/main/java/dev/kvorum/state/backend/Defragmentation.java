@@ -147,7 +147,7 @@ public final class Defragmentation implements AutoCloseable {
     while (more && count < keysMax && bytes < bytesMax) {
       byte[] key = cursor.key();
       byte[] value = cursor.value();
-      to.put(key, value);
+      to.append(key, value);
       lastLength = remember(key);
       bytes += key.length + value.length;
       count++;

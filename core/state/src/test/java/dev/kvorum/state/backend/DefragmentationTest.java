@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.bolt.BoltOptions;
+import dev.kvorum.bolt.Checker;
 import dev.kvorum.bolt.Cursor;
+import dev.kvorum.bolt.ReadTx;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
@@ -23,6 +25,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DefragmentationTest {
   private static final BoltOptions UNSYNCED = BoltOptions.defaults().withNoSync(true).withInitialMapBytes(1 << 20);
@@ -122,6 +126,37 @@ class DefragmentationTest {
     assertThat(directory).isDirectoryNotContaining(path -> path.getFileName().toString().startsWith("db.tmp"));
     backend = Backend.open(disk, file, UNSYNCED);
     assertThat(rows()).isEqualTo(before);
+  }
+
+  /// The copy is committed many times. Without the small values, its root is a leaf at first.
+  @ParameterizedTest
+  @CsvSource({"100000, true", "524288, true", "524288, false", "1500000, true", "1500000, false"})
+  void largeValuesLeaveFewFreePagesInTheNewFile(int valueBytes, boolean hasSmallValues) throws IOException {
+    if (!hasSmallValues) {
+      RevisionSweep sweep = new RevisionSweep(-1, main);
+      backend.committed(Objects.requireNonNull(backend.compact(sweep, (_, _, _, _) -> false, 2000)));
+    }
+    for (int i = 0; i < 6_000_000 / valueBytes; i++) {
+      backend.batch().putKey(main++, 0, false, Bytes.utf8(i + "x".repeat(valueBytes)).array());
+    }
+    commit();
+    List<String> before = rows();
+
+    BackendCommit commit = null;
+    try (Defragmentation copying = backend.beginDefragmentation()) {
+      while (commit == null) {
+        commit = copying.step(1000, 1 << 18);
+      }
+    }
+    backend.committed(commit);
+
+    assertThat(backend.size().bytes() - backend.size().liveBytes()).isLessThan(64 << 10);
+    assertThat(rows()).isEqualTo(before);
+    try (ReadTx tx = backend.bolt().bolt().beginRead()) {
+      assertThat(Checker.findings(tx)).isEmpty();
+    }
+    deleteMost();
+    assertThat(rows()).hasSize(hasSmallValues ? 10 : 0);
   }
 
   /// Before etcd 3.7.5, a power failure could bring back the old file, without the commits since the defragmentation.
