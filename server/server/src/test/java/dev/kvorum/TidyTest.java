@@ -37,10 +37,8 @@ class TidyTest {
 
   @Test
   void eachPageOfTheManualBeginsWithItsTitle() throws IOException {
-    try (Stream<Path> walk = Files.walk(ROOT.resolve("docs"))) {
-      for (Path page : walk.filter(TidyTest::isOurDocument).toList()) {
-        assertThat(Files.readAllLines(page).getFirst()).as(page.toString()).startsWith("# ");
-      }
+    for (Path page : documents(ROOT.resolve("docs"))) {
+      assertThat(Files.readAllLines(page).getFirst()).as(page.toString()).startsWith("# ");
     }
   }
 
@@ -48,13 +46,11 @@ class TidyTest {
   void linksBetweenDocumentsLeadSomewhere() throws IOException {
     Pattern link = Pattern.compile("\\]\\((?!https?:|#|mailto:)([^)#\\s]+)(#[^)]*)?\\)");
     List<String> dead = new ArrayList<>();
-    try (Stream<Path> walk = Files.walk(ROOT)) {
-      for (Path document : (Iterable<Path>) walk.filter(TidyTest::isOurDocument)::iterator) {
-        Matcher matcher = link.matcher(Files.readString(document));
-        while (matcher.find()) {
-          if (!Files.exists(document.resolveSibling(matcher.group(1)))) {
-            dead.add(ROOT.relativize(document) + " -> " + matcher.group(1));
-          }
+    for (Path document : documents(ROOT)) {
+      Matcher matcher = link.matcher(Files.readString(document));
+      while (matcher.find()) {
+        if (!Files.exists(document.resolveSibling(matcher.group(1)))) {
+          dead.add(ROOT.relativize(document) + " -> " + matcher.group(1));
         }
       }
     }
@@ -66,10 +62,8 @@ class TidyTest {
   void onlyTheFiguresAndTheListOfReleasesNameCommits() throws IOException {
     Pattern commit = Pattern.compile("[Cc]ommit `?[0-9a-f]{7,}|(?<!\n\\| )`(?=\\d*[a-f])[0-9a-f]{7,10}`");
     List<String> pages = new ArrayList<>();
-    try (Stream<Path> walk = Files.walk(ROOT)) {
-      for (Path page : walk.filter(TidyTest::isOurDocument).toList()) {
-        commit.matcher(Files.readString(page)).results().forEach(found -> pages.add(ROOT.relativize(page).toString()));
-      }
+    for (Path page : documents(ROOT)) {
+      commit.matcher(Files.readString(page)).results().forEach(found -> pages.add(ROOT.relativize(page).toString()));
     }
     pages.removeIf("tests/released/README.md"::equals);
     assertThat(pages).containsExactly("docs/PERFORMANCE.md");
@@ -84,6 +78,12 @@ class TidyTest {
   @Test
   void everyPackageHasAPage() throws IOException {
     assertThat(sources("main")).allMatch(file -> Files.exists(file.resolveSibling("package-info.java")));
+  }
+
+  private static List<Path> documents(Path directory) throws IOException {
+    try (Stream<Path> walk = Files.walk(directory)) {
+      return walk.filter(TidyTest::isOurDocument).toList();
+    }
   }
 
   private static boolean isOurDocument(Path path) {

@@ -41,20 +41,20 @@ final class KubeObjects {
   }
 
   /// New slots are taken until their objects have been written.
-  void resize(int slots) {
+  void growTo(int slots) {
     if (slots > revisions.length) {
       int capacity = Math.max(slots, 2 * revisions.length);
       revisions = Arrays.copyOf(revisions, capacity);
       generations = Arrays.copyOf(generations, capacity);
       poolOffsets = Arrays.copyOf(poolOffsets, capacity);
     }
-    taken.set(Math.min(count, slots), Math.max(count, slots), slots > count);
+    taken.set(count, slots);
     count = slots;
   }
 
   /// Adds a slot, and takes it.
   int append() {
-    resize(count + 1);
+    growTo(count + 1);
     return count - 1;
   }
 

@@ -34,15 +34,16 @@ final class KubeRound {
   void run() throws IOException, InterruptedException {
     Kubernetes.configure(cluster);
     cluster.start();
-    Trial trial = play(options.nodes(), prepare(options.nodes()));
+    Trial trial = play(prepare());
     add(trial);
     if (trial.results().failures() > 0) {
       throw new IOException(trial.results().firstFailure());
     }
   }
 
-  /// Gives the database the objects of so many nodes, and no history. Returns its revision.
-  private long prepare(int nodes) throws IOException {
+  /// Gives the database the objects of all nodes, and no history. Returns its revision.
+  private long prepare() throws IOException {
+    int nodes = options.nodes();
     long freeBytes = cluster.freeDiskBytes();
     double neededBytes = DISK_FACTOR * cluster.nodes().size() * nodes * KubeStore.bytesPerNode();
     if (neededBytes > freeBytes) {
@@ -57,10 +58,10 @@ final class KubeRound {
     return revision;
   }
 
-  private Trial play(int nodes, long revision) throws IOException, InterruptedException {
+  private Trial play(long revision) throws IOException, InterruptedException {
     KubeResults results = new KubeResults();
     List<Endpoint> members = cluster.nodes().stream().map(Endpoint::of).toList();
-    try (KubeLoad load = new KubeLoad(members, revision, nodes, store, results)) {
+    try (KubeLoad load = new KubeLoad(members, revision, options.nodes(), store, results)) {
       long firstCycleNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(options.warmupSeconds());
       long cycleNanos = Math.min(TimeUnit.SECONDS.toNanos(options.seconds()), Kubernetes.COMPACTION_INTERVAL.toNanos());
       load.traffic().compactInCycles(firstCycleNanos, cycleNanos);

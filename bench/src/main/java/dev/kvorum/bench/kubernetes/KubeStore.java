@@ -45,7 +45,7 @@ final class KubeStore {
   }
 
   private static void growTo(Endpoint member, KubeObjects objects, int count) throws IOException {
-    objects.resize(count);
+    objects.growTo(count);
     put(member, objects, objects.takenSlots());
   }
 

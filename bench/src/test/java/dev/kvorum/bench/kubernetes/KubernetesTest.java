@@ -28,7 +28,7 @@ class KubernetesTest {
   private final KubeObjects pods = new KubeObjects(PODS);
 
   private List<KeyValue> writePods(int count) {
-    pods.resize(count);
+    pods.growTo(count);
     List<KeyValue> stored = new ArrayList<>();
     for (int slot = 0; slot < count; slot++) {
       ByteString value = pods.newValue(slot, PODS.bytes(slot), 7);

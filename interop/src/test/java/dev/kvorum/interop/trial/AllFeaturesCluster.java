@@ -99,6 +99,7 @@ final class AllFeaturesCluster extends Cluster {
     etcdctl("user add root:" + Logins.PASSWORD);
     etcdctl("auth enable");
     voters.forEach(Logins::awaitRoot);
+    awaitBackup();
   }
 
   void startVoters(Program program, UnaryOperator<List<String>> change) {

@@ -71,7 +71,6 @@ class WayBackTest {
     SplittableRandom random = new SplittableRandom(seed);
     try (AllFeaturesCluster members = new AllFeaturesCluster(directory)) {
       members.foundVoters(release, manual::change);
-      members.awaitBackup();
       try (Load load = Load.begin(members, random.split(), LEASE_SECONDS)) {
         new Migration(members, load).moveAll(SERVER, flags -> flags);
         FeatureUse features = new FeatureUse(members, load);
@@ -93,7 +92,6 @@ class WayBackTest {
     SplittableRandom random = new SplittableRandom(seed);
     try (AllFeaturesCluster members = new AllFeaturesCluster(directory)) {
       members.foundVoters(release, manual::change);
-      members.awaitBackup();
       members.voters().forEach(Node::kill);
       members.startVoters(SERVER, flags -> flags);
       try (Load load = Load.begin(members, random.split(), LEASE_SECONDS)) {
@@ -114,7 +112,6 @@ class WayBackTest {
     SplittableRandom random = new SplittableRandom(seed);
     try (AllFeaturesCluster members = new AllFeaturesCluster(directory)) {
       members.foundVoters(SERVER, flags -> flags);
-      members.awaitBackup();
       try (Load load = Load.begin(members, random.split(), LEASE_SECONDS)) {
         new FeatureUse(members, load).run(random);
         Migration migration = new Migration(members, load);
