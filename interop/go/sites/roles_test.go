@@ -28,6 +28,24 @@ func TestWipedVotersGetTheDataOfAReplica(t *testing.T) {
 	c.mustHave(c.all, "key", "1")
 }
 
+func TestASingleSurvivorAsksForTheLostMembers(t *testing.T) {
+	c := start(t, 0, allowed)
+	survivor, lost := c.a[:1], c.a[1:]
+	c.awaitBackup("key", "1")
+	kill(lost...)
+	c.awaitPlan("recover")
+	if output := c.carryOut("recover"); !strings.Contains(output, "Start the lost members") {
+		t.Error("the recovery names no next step")
+	}
+	doctor := c.commandLine(harness.SubjectTool("etcdctl"), survivor, "doctor")
+	if o := harness.Run(commandLimit, "", nil, doctor...); !strings.Contains(o.Stdout, "WARNING member-alone") {
+		t.Errorf("doctor prints:\n%s%s", o.Stdout, o.Stderr)
+	}
+	c.launch(lost...)
+	c.awaitRoles(c.a, nil)
+	c.mustHave(c.all, "key", "1")
+}
+
 func TestTheFirstVotersReturnAsReplicasAfterARecovery(t *testing.T) {
 	c := start(t, 3, allowed)
 	c.put(c.a, "key", "1")

@@ -66,7 +66,7 @@ final class EtcdFacts {
         status.texts(Pb.StatusResponse.ERRORS).stream().anyMatch(error -> error.contains("is damaged")),
         new MemberFacts.Events(leaderChanges(), false),
         MemberFacts.Shortages.NONE,
-        QuotaFacts.NONE, DelayFacts.NONE, NetworkFacts.NONE, false);
+        QuotaFacts.NONE, DelayFacts.NONE, NetworkFacts.NONE, false, 0);
   }
 
   /// The metric counts since the member's start, so this is a mean for a member that has run for longer.

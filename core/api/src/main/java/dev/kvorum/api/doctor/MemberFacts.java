@@ -7,10 +7,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param history null if it is unknown
 /// @param allowsCommands whether the member takes part in `etcdctl cluster`
+/// @param initialMembers how many members its `--initial-cluster` names; 0 if unknown
 public record MemberFacts(
     Raft raft, Space space, @Nullable History history, Syncs syncs, Backup backup, List<Certificate> certificates,
     boolean isDamaged, Events events, Shortages shortages, QuotaFacts quotas, DelayFacts delays,
-    NetworkFacts network, boolean allowsCommands) {
+    NetworkFacts network, boolean allowsCommands, int initialMembers) {
 
   /// @param leaderId 0 for none
   /// @param settledIndex the commit index of at least [#SETTLE_SECONDS] ago, or 0

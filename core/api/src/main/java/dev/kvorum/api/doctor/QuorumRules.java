@@ -24,11 +24,27 @@ final class QuorumRules {
     if (cluster.voters().size() % 2 == 0 && cluster.failuresTolerated() >= 0) {
       findings.add(evenVoters(cluster));
     }
+    // A cluster without --cluster-commands may have an outdated --initial-cluster, as is usual with etcd.
+    if (cluster.members().size() == 1 && cluster.allowsCommands()) {
+      cluster.answering().stream()
+          .filter(member -> member.facts().initialMembers() > 1)
+          .forEach(member -> findings.add(alone(cluster, member)));
+    }
     long changesMax = Math.max(LEADER_CHANGES_MAX, cluster.voters().size()); // a rolling restart needs one per voter
     cluster.answering().stream()
         .filter(member -> member.facts().events().leaderChanges() > changesMax)
         .max(Comparator.comparingLong(member -> member.facts().events().leaderChanges()))
         .ifPresent(member -> findings.add(frequentElections(cluster, member)));
+  }
+
+  private static Finding alone(ClusterFacts cluster, ExaminedMember member) {
+    return new Finding(
+        Problem.MEMBER_ALONE, false, member.id(),
+        "Member " + member.label() + " is the only member, but its --initial-cluster names "
+            + member.facts().initialMembers() + ". Its failure stops the cluster.",
+        "After a recovery, start the lost members. They join by themselves, which the command shows. If one member is"
+            + " intended, take the others out of --initial-cluster.",
+        cluster.etcdctl("member list -w table"));
   }
 
   private static Finding frequentElections(ClusterFacts cluster, ExaminedMember witness) {
@@ -118,7 +134,9 @@ final class QuorumRules {
     for (ExaminedMember member : learners) {
       if (member.isHealthy()) {
         return new Finding(
-            Problem.EVEN_VOTERS, false, 0, message, "Promote the learner " + member.label() + " when it has caught up.",
+            Problem.EVEN_VOTERS, false, 0, message,
+            "Promote the learner " + member.label() + " when it has caught up. A learner that has joined through"
+                + " --self-heal is promoted automatically.",
             cluster.etcdctl("member promote " + member.hexId()));
       }
     }

@@ -50,12 +50,13 @@ class DoctorTest {
     NetworkFacts network = NetworkFacts.NONE;
     boolean isEtcd;
     boolean allowsCommands;
+    int initialMembers = 3;
 
     ExaminedMember build(int id) {
       MemberFacts facts =
           new MemberFacts(
               raft, space, history, syncs, backup, certificates, isDamaged, events, shortages, quotas, delays,
-              network, allowsCommands);
+              network, allowsCommands, initialMembers);
       boolean answers = isUp && !isEtcd;
       return new ExaminedMember(
           id, "m" + id, List.of("http://m" + id), isLearner, isReadReplica, isUp, answers ? facts : null);
@@ -487,6 +488,16 @@ class DoctorTest {
     follower.isUp = false;
     assertThat(findings().get(0).message()).endsWith("member m2 is unknown.");
     assertThat(command()).contains("//m2 etcdctl endpoint status");
+  }
+
+  @Test
+  void theOnlySurvivorOfARecoveryIsReported() {
+    all.retainAll(List.of(leader));
+    assertFound();
+    leader.allowsCommands = true;
+    assertFound("member-alone");
+    leader.initialMembers = 1;
+    assertFound();
   }
 
   @Test

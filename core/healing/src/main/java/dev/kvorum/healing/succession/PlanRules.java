@@ -147,7 +147,9 @@ record PlanRules(ClusterCommand command, ClusterSurvey survey) {
     } else if (member.getTokenHash() != survey.own().getTokenHash()) {
       throw refusal(member.getName() + " has another --initial-cluster-token, so it could not join again");
     } else if (is(Kind.RECOVER) && member.getHasLeader()) {
-      throw refusal(member.getName() + " has a leader, so the cluster needs no recovery");
+      throw refusal(
+          member.getName() + " has a leader, so the cluster needs no recovery. If members have only just failed, try"
+              + " again in a few seconds");
     }
   }
 

@@ -100,12 +100,14 @@ record PlanText(Plan plan, ClusterSurvey survey, BackupAccess.@Nullable Point ba
               "all changes after " + (backup == null ? "the snapshot" : "that moment") + "; the cluster is at revision "
                   + survey.own().getRevision() + " now");
     } else {
-      summary.setSource(backup != null && plan.hasBackupEnd() ? backupText(backup) : "the log of " + founder)
+      String log =
+          "the log of " + founder + (backup == null ? "" : "; the backup ends at revision " + backup.revision());
+      summary.setSource(backup != null && plan.hasBackupEnd() ? backupText(backup) : log)
           .setLoss("writes that have reached only " + (absent.isEmpty() ? "members without usable data" : absent));
       if (!absent.isEmpty()) {
         summary.addWarnings(
             "Make sure that these members are down: " + absent + ". A majority that is only cut off goes on serving"
-                + " until it reaches the successor, and its writes are then set aside.");
+                + " until it reaches the recovered cluster, and its writes are then set aside.");
       }
     }
     return summary.setRevision("rises to " + plan.getResult().getRevision() + " or more, and all before is compacted")

@@ -75,7 +75,18 @@ record ProgressRules(Plan plan, Machines.Replies replies, boolean isOverdue) {
     String left = silent.isEmpty() ? "" : ". The cluster has " + (voters == 1 ? "only one voter" : voters + " voters");
     return CommandResponse.newBuilder()
         .setState(CommandResponse.State.DONE)
-        .setProgress("the " + Lineages.nameOf(plan.getResult().getCommand()) + " is complete" + absent + left);
+        .setProgress(
+            "the " + Lineages.nameOf(plan.getResult().getCommand()) + " is complete" + absent + left + nextSteps());
+  }
+
+  private String nextSteps() {
+    if (plan.getResult().getCommand().getKind() == Kind.SWITCHOVER) {
+      return "";
+    }
+    List<String> lost =
+        plan.getResult().getMachinesList().stream().filter(each -> !each.getTakesPart()).map(Machine::getName).toList();
+    return (lost.isEmpty() ? "" : ". Start the lost members, which join by themselves: " + String.join(", ", lost))
+        + ". Restart the clients that held locks. When you have checked the data, delete the directories `set-aside`";
   }
 
   private boolean hasArrived(MemberState state, Machine machine) {

@@ -164,7 +164,7 @@ record ClusterReport(MemberView local, FactsSurvey.Result survey, boolean isRoot
         new NetworkFacts(
             told.getLinksList().stream().map(this::decode).toList(), told.getHeartbeatNanos(),
             told.getElectionNanos()),
-        told.getAllowsCommands());
+        told.getAllowsCommands(), told.getInitialMembers());
   }
 
   private NetworkFacts.Link decode(PeerLink told) {

@@ -65,6 +65,7 @@ final class LocalFacts {
             .setMemberId(local.memberId())
             .setVersion(local.config().serverVersion())
             .setAllowsCommands(local.config().healing().allowsCommands())
+            .setInitialMembers(local.config().cluster().initial().size())
             .setIsDamaged(local.needsReplacement());
     addRaft(facts, now, earlier);
     addSpace(facts, now);
