@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 /// leases are revoked through the log, a bounded number at a time.
 ///
 /// The same round shows that renewals can be taken. It is therefore asked for at each scan while there are leases, and
-/// [LeaseClock] leaves out the time in which none came back.
+/// [LeaseClock] leaves out the time in which none came back, or in which the log was stalled.
 ///
 /// A new leader gives each lease its whole TTL. After a planned transfer, it then fetches the remaining TTLs from the
 /// leader before it ([TtlOffer], [TtlFetch]), and shortens the leases that it has not renewed.
@@ -251,7 +251,7 @@ public final class LeaseKeeper {
   /// Runs `then` if this member leads still, after a round to the others in which it would hear of its end, and with all
   /// applied that was committed when it was asked.
   private void confirm(Caller caller, Runnable then, Consumer<EtcdException> refuse) {
-    readIndex.await(
+    readIndex.awaitForLeases(
         caller,
         () -> {
           if (expiry.isPrimary()) {
@@ -265,6 +265,10 @@ public final class LeaseKeeper {
   }
 
   private void renewable() {
+    if (readIndex.isLogStalled()) { // a client that waits for a write may not get to its renewal
+      time.skipTo(world.clock().nanos());
+      return;
+    }
     long stalledNanos = time.renewable(world.clock().nanos());
     if (stalledNanos > 0 && expiry.size() > 0) {
       LOG.atInfo()

@@ -22,6 +22,7 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -57,14 +58,19 @@ public final class ReadIndex implements RaftLoop.Reads {
   /// The rank of a reader is the first round that can serve it.
   private final WaitQueue<Reader> readers;
 
+  /// Reads that wait for a stalled log before they become readers.
+  private final WaitQueue<Reader> held;
+
   /// Health checks that wait for the disk before they become readers.
   private final WaitQueue<Reader> probes;
   /// The rounds without an answer, oldest first.
   private final ArrayDeque<Round> rounds = new ArrayDeque<>();
 
   private long nextRound;
-  /// Readers time out at most once in a request timeout. In etcd, the time of a read that arrives behind an unanswered
-  /// one begins when that one fails, so it outlasts a longer outage.
+  /// The read index of the last answered round.
+  private long confirmedIndex;
+  /// Readers time out at most once in a request timeout, and not while earlier ones wait for the apply loop. In etcd,
+  /// the time of a read begins when the reads before it have ended, so it outlasts a longer outage.
   private long nextTimeoutNanos;
   private boolean isBeginScheduled;
   private boolean isCommitLate;
@@ -87,6 +93,7 @@ public final class ReadIndex implements RaftLoop.Reads {
     this.config = config;
     this.node = node;
     this.readers = new WaitQueue<>(fairness, raftLoop.shortTasks());
+    this.held = new WaitQueue<>(fairness, raftLoop.shortTasks());
     this.probes = new WaitQueue<>(fairness, raftLoop.shortTasks());
     this.raftLoop = raftLoop;
     this.applyLoop = applyLoop;
@@ -99,6 +106,10 @@ public final class ReadIndex implements RaftLoop.Reads {
   /// at the caller's home. Any thread.
   @Override
   public void await(Caller caller, Runnable serve, Consumer<EtcdException> refuse) {
+    await(caller, serve, refuse, true);
+  }
+
+  private void await(Caller caller, Runnable serve, Consumer<EtcdException> refuse, boolean waitsForLog) {
     RaftStatus raft = raftLoop.status();
     if (raft.leader() && raft.soleVoter() && applyLoop.appliedTerm() == raft.term() && !logStalled) {
       if (applyLoop.appliedIndex() >= raft.committed()) {
@@ -109,7 +120,18 @@ public final class ReadIndex implements RaftLoop.Reads {
       return;
     }
     // Queue it behind the loop's pending tasks, so that all reads of this turn share a round.
-    caller.home().execute(() -> offer(new Reader(caller, serve, refuse), this::addReader));
+    Consumer<Reader> add = waitsForLog ? this::addOrHold : this::addReader;
+    caller.home().execute(() -> offer(new Reader(caller, serve, refuse), add));
+  }
+
+  /// Like [#await], but a stalled log does not delay it. Clients give up a lease whose renewal is late.
+  public void awaitForLeases(Caller caller, Runnable serve, Consumer<EtcdException> refuse) {
+    await(caller, serve, refuse, false);
+  }
+
+  /// Any thread.
+  public boolean isLogStalled() {
+    return logStalled;
   }
 
   /// Like [#await], for a health check: it also waits for the append that is under way, however short, and for a commit
@@ -136,6 +158,14 @@ public final class ReadIndex implements RaftLoop.Reads {
     }
   }
 
+  private void addOrHold(Reader reader) {
+    if (logStalled) {
+      held.add(reader);
+    } else {
+      addReader(reader);
+    }
+  }
+
   private void addReader(Reader reader) {
     readers.add(reader, nextRound);
   }
@@ -151,6 +181,7 @@ public final class ReadIndex implements RaftLoop.Reads {
   @Override
   public void logAdvanced() {
     logStalled = false;
+    held.drain(this::addReader);
     if (!isCommitLate && probes.size() > 0) {
       probes.drain(this::addReader);
     }
@@ -159,7 +190,7 @@ public final class ReadIndex implements RaftLoop.Reads {
   /// Begins a round for the readers that no round will serve, unless the last round is too recent.
   @Override
   public void begin() {
-    if (readers.size() == 0 || logStalled || rounds.size() >= ROUNDS_MAX) {
+    if (readers.size() == 0 || rounds.size() >= ROUNDS_MAX) {
       return;
     }
     if (rounds.isEmpty()) {
@@ -188,6 +219,7 @@ public final class ReadIndex implements RaftLoop.Reads {
       ignore(state.context());
       return;
     }
+    confirmedIndex = state.index();
     rounds.removeIf(round -> round.number() <= answered.number());
     readers.drain(one -> one.rank() <= answered.number(), one -> applyLoop.whenApplied(state.index(), one));
     begin();
@@ -215,6 +247,9 @@ public final class ReadIndex implements RaftLoop.Reads {
       probes.drain(this::addProbe);
     }
     long now = clock.nanos();
+    if (applyLoop.appliedIndex() < confirmedIndex) {
+      nextTimeoutNanos = now + config.requestTimeoutNanos();
+    }
     boolean hasTimedOut = now - nextTimeoutNanos >= 0 && refuseLate(now);
     if (rounds.isEmpty()) {
       return;
@@ -231,7 +266,7 @@ public final class ReadIndex implements RaftLoop.Reads {
       if (hasTimedOut || isOverdue) {
         rounds.clear();
       }
-    } else if (isOverdue && !logStalled) {
+    } else if (isOverdue) {
       LOG.atWarn()
           .addKeyValue("sent-request-id", number(last.id()))
           .addKeyValue("retry-timeout", Duration.ofNanos(RETRY_NANOS))
@@ -244,13 +279,16 @@ public final class ReadIndex implements RaftLoop.Reads {
   }
 
   private boolean refuseLate(long now) {
-    int before = readers.size();
-    readers.drain(
-        reader -> now - reader.deadlineNanos >= 0, reader -> reader.refuse(EtcdException.of(EtcdError.TIMEOUT)));
-    if (readers.size() < before) {
+    int before = readers.size() + held.size();
+    for (WaitQueue<Reader> queue : List.of(readers, held)) {
+      queue.drain(
+          reader -> now - reader.deadlineNanos >= 0, reader -> reader.refuse(EtcdException.of(EtcdError.TIMEOUT)));
+    }
+    boolean hasRefused = readers.size() + held.size() < before;
+    if (hasRefused) {
       nextTimeoutNanos = now + config.requestTimeoutNanos();
     }
-    return readers.size() < before;
+    return hasRefused;
   }
 
   /// All readers wait for a new round, as long as their time lasts. Many clients do not repeat a read that is refused.
@@ -265,6 +303,7 @@ public final class ReadIndex implements RaftLoop.Reads {
   @Override
   public void close() {
     readers.close();
+    held.close();
     probes.close();
   }
 }

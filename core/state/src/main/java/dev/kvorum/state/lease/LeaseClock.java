@@ -38,6 +38,12 @@ public final class LeaseClock {
     return gap;
   }
 
+  /// Like [#renewable], but the gap is a stall however short it is.
+  public void skipTo(long nowNanos) {
+    stalledNanos += nowNanos - shownNanos;
+    shownNanos = nowNanos;
+  }
+
   /// `nowNanos` without the stalls before it.
   public long at(long nowNanos) {
     return nowNanos - stalledNanos;

@@ -109,6 +109,20 @@ class FarReadsTest {
   }
 
   @Test
+  void aReadBehindOneThatWaitsForTheApplyLoopDoesNotTimeOut() {
+    CommonFault.STALLED_APPLY.hit(follower, 30 * SECOND);
+    stage.ask(leader, Request.Put.of(KEY, KEY));
+    readEveryMillisecond(follower, 1);
+    stage.pass(SECOND);
+    cluster.nodes().stream().filter(node -> node != follower)
+        .forEach(node -> Objects.requireNonNull(node.host()).pause(25 * SECOND));
+    readEveryMillisecond(follower, 1);
+    stage.pass(35 * SECOND);
+
+    assertThat(answers).containsExactly(OK, OK);
+  }
+
+  @Test
   void aReadBehindAnUnansweredOneOutlastsTheRequestTimeout() {
     cluster.nodes().stream().filter(node -> node != follower)
         .forEach(node -> Objects.requireNonNull(node.host()).pause(10 * SECOND));

@@ -10,6 +10,7 @@ import dev.kvorum.member.Member;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.raft.Message;
+import dev.kvorum.sim.client.KeepAliveStream;
 import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,9 +25,9 @@ class StalledMembersTest {
   private static final Bytes KEY = Bytes.utf8("k");
   private static final long FOR_EVER = 600 * SECOND;
 
-  private static void put(PlacementStage placed, Node node) {
+  private static void put(Stage stage, Node node) {
     Member member = HealingStage.memberOf(node);
-    placed.stage.scheduler.spawn(
+    stage.scheduler.spawn(
         null, "put", () -> member.kv().put(Request.Put.of(KEY, KEY), Caller.LOCAL, Reply.of(_ -> {}, _ -> {})));
   }
 
@@ -57,7 +58,7 @@ class StalledMembersTest {
     long term = placed.term();
 
     fault.hit(stalled, FOR_EVER);
-    put(placed, placed.follower(0));
+    put(placed.stage, placed.follower(0));
 
     assertThat(placed.stage.within(withinMillis * 1_000_000, () -> !Stage.leads(stalled))).isTrue();
     placed.stage.pass(20 * SECOND);
@@ -71,11 +72,48 @@ class StalledMembersTest {
     PlacementStage placed = new PlacementStage(1, 0, 0, 0);
 
     placed.nodes.forEach(node -> fault.hit(node, FOR_EVER));
-    put(placed, placed.leader());
+    put(placed.stage, placed.leader());
     placed.stage.pass(30 * SECOND);
 
     assertThat(placed.transfers()).isZero();
     placed.end();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void whileAllWalsHangLeasesAreRenewedAndDoNotAgeButReadsWait(int members) {
+    Stage stage = new Stage(1, Scenarios.quiet(members, false));
+    List<Node> nodes = stage.cluster.nodes();
+    stage.cluster.heal(nodes);
+    stage.ask(nodes.getFirst(), new Request.LeaseGrant(7, 1));
+    stage.ask(nodes.getFirst(), new Request.LeaseGrant(7, 2));
+    stage.pass(SECOND / 2);
+    nodes.forEach(node -> node.hangLog(50 * SECOND)); // each hang takes 25 to 75 s
+    put(stage, nodes.getFirst());
+    stage.pass(2 * SECOND);
+    List<String> reads = new ArrayList<>();
+    for (Node node : nodes) {
+      Reply<Encoded> reply = Reply.of(_ -> reads.add("ok"), why -> reads.add(why.text()));
+      Request.Range range = Request.Range.at(KEY, Bytes.EMPTY, 0);
+      stage.scheduler.spawn(null, "read", () -> HealingStage.memberOf(node).kv().range(range, Caller.LOCAL, reply));
+    }
+
+    for (int i = 0; i < 20; i++) {
+      assertThat(renewAndWait(stage, nodes.get(i % members), 1)).containsExactly(7L);
+    }
+
+    assertThat(reads).hasSize(members).containsOnly("etcdserver: request timed out");
+    assertThat(renewAndWait(stage, nodes.getFirst(), 2)).containsExactly(7L);
+    stage.pass(65 * SECOND);
+    assertThat(renewAndWait(stage, nodes.getFirst(), 1)).containsExactly(0L);
+  }
+
+  /// The TTLs that one renewal is answered with in the next second.
+  private static List<Long> renewAndWait(Stage stage, Node node, long lease) {
+    List<Long> ttls = new ArrayList<>();
+    new KeepAliveStream(node, "test", response -> ttls.add(response.ttlSeconds())).renew(lease);
+    stage.pass(SECOND);
+    return ttls;
   }
 
   @Test
@@ -84,7 +122,7 @@ class StalledMembersTest {
     long term = placed.term();
 
     List.of(placed.leader(), placed.follower(0)).forEach(node -> node.hangLog(FOR_EVER));
-    put(placed, placed.leader());
+    put(placed.stage, placed.leader());
     placed.stage.pass(30 * SECOND);
 
     assertThat(placed.transfers()).isZero();
@@ -98,7 +136,7 @@ class StalledMembersTest {
     Node hung = placed.leader();
 
     placed.nodes.forEach(node -> node.hangLog(node == hung ? FOR_EVER : 20 * SECOND));
-    put(placed, hung);
+    put(placed.stage, hung);
 
     assertThat(placed.stage.within(10 * SECOND, () -> !Stage.leads(hung))).isFalse();
     assertThat(placed.stage.within(26 * SECOND, () -> !Stage.leads(hung))).isTrue();
@@ -117,13 +155,13 @@ class StalledMembersTest {
       }
     });
     CommonFault.STALLED_APPLY.hit(leader, 19 * SECOND / 10);
-    put(placed, leader);
+    put(placed.stage, leader);
     placed.stage.pass(30 * SECOND);
     assertThat(offers).hasSize(1);
     assertThat(placed.leader()).isSameAs(leader);
 
     leader.hangLog(FOR_EVER);
-    put(placed, leader);
+    put(placed.stage, leader);
 
     assertThat(placed.stage.within(2 * SECOND, () -> !Stage.leads(leader))).isTrue();
     assertThat(offers).hasSize(2);
@@ -137,7 +175,7 @@ class StalledMembersTest {
 
     for (int i = 0; i < 240; i++) {
       placed.nodes.forEach(node -> node.slowSyncs(Stage.leads(node) ? 3 * SECOND : 0));
-      put(placed, placed.nodes.getFirst());
+      put(placed.stage, placed.nodes.getFirst());
       placed.stage.pass(SECOND / 2);
     }
 
@@ -153,7 +191,7 @@ class StalledMembersTest {
     placed.cut(leader, placed.follower(0));
     placed.cut(leader, placed.follower(1));
 
-    put(placed, leader);
+    put(placed.stage, leader);
 
     assertThat(placed.stage.within(8 * SECOND, () -> !Stage.leads(leader))).isTrue();
     placed.end();
@@ -167,7 +205,7 @@ class StalledMembersTest {
     Node target = placed.follower(0);
     placed.nodes.forEach(node -> node.slowSyncs(4 * SECOND / 5));
     for (int i = 0; i < 60; i++) {
-      placed.stage.scheduler.after(i * SECOND / 4, () -> put(placed, placed.nodes.getFirst()));
+      placed.stage.scheduler.after(i * SECOND / 4, () -> put(placed.stage, placed.nodes.getFirst()));
     }
     placed.stage.pass(5 * SECOND);
 
