@@ -86,7 +86,8 @@ record ProgressRules(Plan plan, Machines.Replies replies, boolean isOverdue) {
     List<String> lost =
         plan.getResult().getMachinesList().stream().filter(each -> !each.getTakesPart()).map(Machine::getName).toList();
     return (lost.isEmpty() ? "" : ". Start the lost members, which join by themselves: " + String.join(", ", lost))
-        + ". Restart the clients that held locks. When you have checked the data, delete the directories `set-aside`";
+        + ". Restart the clients that held locks. When all members have joined and you have checked the data, delete"
+        + " the directories `set-aside`";
   }
 
   private boolean hasArrived(MemberState state, Machine machine) {

@@ -22,7 +22,6 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -58,7 +57,8 @@ public final class ReadIndex implements RaftLoop.Reads {
   /// The rank of a reader is the first round that can serve it.
   private final WaitQueue<Reader> readers;
 
-  /// Reads that wait for a stalled log before they become readers.
+  /// Reads that wait for a stalled log before they become readers. They have twice the request timeout, as in etcd
+  /// behind an unanswered read.
   private final WaitQueue<Reader> held;
 
   /// Health checks that wait for the disk before they become readers.
@@ -160,7 +160,7 @@ public final class ReadIndex implements RaftLoop.Reads {
 
   private void addOrHold(Reader reader) {
     if (logStalled) {
-      held.add(reader);
+      held.add(reader, reader.deadlineNanos + config.requestTimeoutNanos());
     } else {
       addReader(reader);
     }
@@ -181,7 +181,10 @@ public final class ReadIndex implements RaftLoop.Reads {
   @Override
   public void logAdvanced() {
     logStalled = false;
-    held.drain(this::addReader);
+    if (held.size() > 0) {
+      postponeTimeouts();
+      held.drain(this::addReader);
+    }
     if (!isCommitLate && probes.size() > 0) {
       probes.drain(this::addReader);
     }
@@ -247,8 +250,9 @@ public final class ReadIndex implements RaftLoop.Reads {
       probes.drain(this::addProbe);
     }
     long now = clock.nanos();
+    held.timeOut(now);
     if (applyLoop.appliedIndex() < confirmedIndex) {
-      nextTimeoutNanos = now + config.requestTimeoutNanos();
+      postponeTimeouts();
     }
     boolean hasTimedOut = now - nextTimeoutNanos >= 0 && refuseLate(now);
     if (rounds.isEmpty()) {
@@ -279,16 +283,17 @@ public final class ReadIndex implements RaftLoop.Reads {
   }
 
   private boolean refuseLate(long now) {
-    int before = readers.size() + held.size();
-    for (WaitQueue<Reader> queue : List.of(readers, held)) {
-      queue.drain(
-          reader -> now - reader.deadlineNanos >= 0, reader -> reader.refuse(EtcdException.of(EtcdError.TIMEOUT)));
+    int before = readers.size();
+    readers.drain(
+        reader -> now - reader.deadlineNanos >= 0, reader -> reader.refuse(EtcdException.of(EtcdError.TIMEOUT)));
+    if (readers.size() < before) {
+      postponeTimeouts();
     }
-    boolean hasRefused = readers.size() + held.size() < before;
-    if (hasRefused) {
-      nextTimeoutNanos = now + config.requestTimeoutNanos();
-    }
-    return hasRefused;
+    return readers.size() < before;
+  }
+
+  private void postponeTimeouts() {
+    nextTimeoutNanos = clock.nanos() + config.requestTimeoutNanos();
   }
 
   /// All readers wait for a new round, as long as their time lasts. Many clients do not repeat a read that is refused.

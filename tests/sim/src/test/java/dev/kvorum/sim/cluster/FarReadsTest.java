@@ -122,6 +122,21 @@ class FarReadsTest {
     assertThat(answers).containsExactly(OK, OK);
   }
 
+  /// The first read has its index before the stall is noticed, and waits for the apply loop.
+  @Test
+  void aReadThatWaitsForAHungWalHasTwiceTheRequestTimeout() {
+    follower.hangLog(600 * SECOND);
+    stage.ask(leader, Request.Put.of(KEY, KEY));
+    readEveryMillisecond(follower, 1);
+    stage.pass(2 * SECOND);
+    readEveryMillisecond(follower, 1);
+    stage.pass(13 * SECOND);
+    assertThat(answers).isEmpty();
+
+    stage.pass(2 * SECOND);
+    assertThat(answers).containsExactly("etcdserver: request timed out");
+  }
+
   @Test
   void aReadBehindAnUnansweredOneOutlastsTheRequestTimeout() {
     cluster.nodes().stream().filter(node -> node != follower)
