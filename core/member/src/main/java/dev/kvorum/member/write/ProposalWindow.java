@@ -16,6 +16,9 @@ import java.util.concurrent.TimeUnit;
 ///
 /// A member may always have half of an equal share of the log, so that members with a longer base time, or without a
 /// window, do not displace it.
+///
+/// If a round trip takes a large part of the request timeout, there is no time to grow step by step. So the window
+/// opens fully when proposals have waited long, although the log hardly moves.
 final class ProposalWindow {
   static final long SIZE_MAX = 16 << 20;
 
@@ -33,6 +36,9 @@ final class ProposalWindow {
   /// The base time is the minimum of this period and the one before.
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+  /// A log that applies less than the smallest window in this time hardly moves.
+  private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
   private static final int WAL_AVERAGE_ROUNDS = 8;
 
   private final long sizeMin;
@@ -49,6 +55,10 @@ final class ProposalWindow {
   private long walAverageNanos;
   private long walNanos;
 
+  /// When the log last moved or was not awaited, and the applied cost at that time.
+  private long movedNanos;
+  private long movedCost;
+
   /// One applied proposal.
   ///
   /// @param passedCost of all entries that this member applied while the proposal was in Raft
@@ -59,6 +69,7 @@ final class ProposalWindow {
     this.sizeMin = sizeMin;
     this.size = sizeMin;
     this.roundStartNanos = nowNanos;
+    this.movedNanos = nowNanos;
   }
 
   long size() {
@@ -68,6 +79,18 @@ final class ProposalWindow {
   /// A proposal has to wait for the window. Only then does it grow.
   void full() {
     wasFull = true;
+  }
+
+  /// @param appliedCost of all entries that this member has applied
+  /// @param awaitsLog whether proposals in Raft wait for a disk or the network, and not for the apply loop
+  /// @param hasLongWait whether a proposal has waited for the window for an election timeout
+  void tick(long nowNanos, long appliedCost, boolean awaitsLog, boolean hasLongWait) {
+    if (!awaitsLog || appliedCost - movedCost >= sizeMin) {
+      movedNanos = nowNanos;
+      movedCost = appliedCost;
+    } else if (hasLongWait && nowNanos - movedNanos >= IDLE_NANOS) {
+      size = SIZE_MAX;
+    }
   }
 
   /// @param voters 0 until a new member has applied its first configuration

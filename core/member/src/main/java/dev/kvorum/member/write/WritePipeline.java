@@ -292,13 +292,18 @@ public final class WritePipeline implements RaftLoop.Writes {
         }
       }
     }
+    boolean hasLongWait = false;
     for (Proposal proposal : unanswered.values()) {
       if (now - proposal.begunNanos >= config.requestTimeoutNanos()) {
         timeOut(proposal);
       } else if (proposal.state == State.QUEUED && isOverload(proposal, now)) {
         gateOf(proposal).refuseAsOverload(proposal);
+      } else if (proposal.state == State.QUEUED && !proposal.isCostly) {
+        hasLongWait |= now - proposal.begunNanos >= electionNanos;
       }
     }
+    boolean awaitsLog = !inRaft.isEmpty() && (node.applied() == node.committed() || raftLoop.isAppending());
+    window.tick(now, backlog.appliedCost(), awaitsLog, hasLongWait);
     held.tick();
     interrupted.tick(appliedTerm);
   }

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Reply;
+import dev.kvorum.sim.net.Weather;
 import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A write that waits is refused only behind other writes. Otherwise it times out, as in etcd.
 class QueuedWritesTest {
@@ -48,6 +51,21 @@ class QueuedWritesTest {
     assertThat(results).containsOnly("OK", REFUSED);
     assertThat(Objects.requireNonNull(leader.member()).currentRevision() - 1)
         .isEqualTo(Collections.frequency(results, "OK"));
+  }
+
+  /// A window that only doubles in each round trip would need seven of them.
+  @ParameterizedTest
+  @CsvSource({"600, 1, true", "600, 1, false", "1200, 1, true", "1200, 1, false", "0, 700, true", "0, 700, false"})
+  void aBurstIsServedInTimeOnSlowDisksAndOverLongDistances(long syncMillis, long roundTripMillis, boolean atLeader) {
+    Node leader = leader();
+    List<Node> nodes = stage.cluster.nodes();
+    nodes.forEach(node -> node.slowSyncs(syncMillis * 1_000_000));
+    stage.cluster.network().weather(new Weather(roundTripMillis * 500_000, 0, 0, 0, 0));
+
+    put(nodes.stream().filter(node -> (node == leader) == atLeader).findFirst().orElseThrow(), 10_000);
+
+    assertThat(stage.cluster.finding()).isNull();
+    assertThat(results.stream().distinct()).containsExactly("OK");
   }
 
   @Test
