@@ -1,6 +1,5 @@
 package dev.kvorum.server.http2;
 
-import dev.kvorum.member.request.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,46 +13,28 @@ import io.netty.handler.codec.http2.Http2Settings;
 /// Acts on the frames that Netty has parsed. An error of one stream resets that stream. An error of the connection is
 /// thrown. Priorities, unknown frames and the client's GOAWAY are ignored.
 final class FrameDispatcher extends Http2FrameAdapter {
-  private static final int WINDOW_BYTES_MAX = 32 << 20;
-
-  private static final int WINDOW_BUDGET_PARTS = 32;
-
-  private static final int WINDOW_UPDATE_BYTES = 1 << 20;
-
   private static final int EMPTY_FRAMES_MAX = 100;
 
   final HeadersDecoder headersDecoder = new HeadersDecoder();
   private final FrameWriter frames;
   private final SendScheduler scheduler;
   private final StreamTable streams;
+  private final ConnectionWindow window;
   private final PingPolicy pingPolicy;
   private final GracefulClose gracefulClose;
   private final StreamHandler handler;
-  private long bytesSinceWindowUpdate;
   private int consecutiveEmptyFrames;
 
   FrameDispatcher(
-      Flusher flusher, StreamTable streams, PingPolicy pingPolicy, GracefulClose gracefulClose, StreamHandler handler) {
+      Flusher flusher, StreamTable streams, ConnectionWindow window, PingPolicy pingPolicy,
+      GracefulClose gracefulClose, StreamHandler handler) {
     this.frames = flusher.frames;
     this.scheduler = flusher.scheduler;
     this.streams = streams;
+    this.window = window;
     this.pingPolicy = pingPolicy;
     this.gracefulClose = gracefulClose;
     this.handler = handler;
-  }
-
-  /// The connection's receive window. It is refilled as data arrives, whether or not the streams read the data, so a
-  /// stream that does not read cannot block the others. It limits what a client sends before it applies narrower
-  /// stream windows: Go's client first sends the requests that it has queued, as far as this window lets it.
-  static int windowBytes(MemoryBudget memory) {
-    return Math.clamp(memory.limitBytes() / WINDOW_BUDGET_PARTS, 2 * WINDOW_UPDATE_BYTES, WINDOW_BYTES_MAX);
-  }
-
-  private void refillWindow() {
-    if (bytesSinceWindowUpdate >= WINDOW_UPDATE_BYTES && !streams.isNarrowing()) {
-      frames.windowUpdate(0, (int) Math.min(bytesSinceWindowUpdate, WINDOW_BYTES_MAX));
-      bytesSinceWindowUpdate = 0;
-    }
   }
 
   @Override
@@ -99,14 +80,14 @@ final class FrameDispatcher extends Http2FrameAdapter {
     if (consecutiveEmptyFrames > EMPTY_FRAMES_MAX) {
       throw new Http2Exception(Http2Error.ENHANCE_YOUR_CALM, "too many empty DATA frames");
     }
-    bytesSinceWindowUpdate += data.readableBytes() + padding;
-    refillWindow();
+    int bytes = data.readableBytes() + padding;
     Http2Stream stream = streams.get(id);
     if (stream != null) {
       stream.input.receive(data, padding, endOfStream);
     } else if (!streams.mayHaveReset(id)) {
       streams.reset(id, Http2Error.STREAM_CLOSED);
     }
+    window.received(bytes);
     return 0; // only Netty's own flow control uses the result
   }
 
@@ -148,7 +129,7 @@ final class FrameDispatcher extends Http2FrameAdapter {
   @Override
   public void onSettingsAckRead(ChannelHandlerContext context) {
     streams.settingsAcknowledged();
-    refillWindow();
+    window.refill();
   }
 
   @Override

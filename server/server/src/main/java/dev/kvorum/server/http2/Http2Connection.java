@@ -66,7 +66,8 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
     this.keepAlive = new KeepAlive(channel, flusher.frames, options);
     this.pingPolicy = new PingPolicy(options.clientPingNanosMin());
     this.gracefulClose = new GracefulClose(channel, flusher.frames, streams);
-    this.dispatcher = new FrameDispatcher(flusher, streams, pingPolicy, gracefulClose, newHandler.apply(this));
+    ConnectionWindow window = new ConnectionWindow(flusher.frames, streams, options.memory());
+    this.dispatcher = new FrameDispatcher(flusher, streams, window, pingPolicy, gracefulClose, newHandler.apply(this));
     this.reader = new DefaultHttp2FrameReader(dispatcher.headersDecoder);
   }
 
@@ -113,7 +114,6 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
     channel.config().setWriteBufferWaterMark(UNSENT_BYTES);
     ConnectionMemory.add(channel, this);
     flusher.frames.settings(options.streamsMax(), streams.receiveWindowBytes());
-    flusher.frames.windowUpdate(0, FrameDispatcher.windowBytes(options.memory()) - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     keepAlive.onInput();
   }
 

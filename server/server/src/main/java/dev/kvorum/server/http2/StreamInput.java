@@ -137,10 +137,19 @@ final class StreamInput {
     }
   }
 
+  /// The size of the request as far as it is known, or 0 while it is held back. What has arrived counts up to one
+  /// window, because a stream of requests has no end.
+  long neededBytes() {
+    return isHeldBack ? 0 : Math.min(receivedBytes, table.widestReceiveWindowBytes()) + missingBytes();
+  }
+
+  private int missingBytes() {
+    return Math.max(expectedBytes, Math.clamp(contentLength - receivedBytes, 0, table.widestReceiveWindowBytes()));
+  }
+
   /// What a narrow window lacks for the rest of the request, or for the next requests of a stream.
   private int lackingBytes(int openBytes) {
-    int restBytes = Math.clamp(contentLength - receivedBytes, 0, table.widestReceiveWindowBytes());
-    int wantedBytes = Math.max(expectedBytes, restBytes);
+    int wantedBytes = missingBytes();
     boolean isRead = receivedBytes > 0 && !hasUnreadData();
     return isRead && openBytes < Math.max(wantedBytes, READING_WINDOW_BYTES / 4)
         ? Math.max(wantedBytes, READING_WINDOW_BYTES) - openBytes

@@ -71,6 +71,10 @@ final class StreamTable {
     }
   }
 
+  boolean isNarrow() {
+    return isNarrow;
+  }
+
   /// Whether the window is narrow, and the client may not know that yet.
   boolean isNarrowing() {
     return isNarrow && unacknowledgedSettings > 0;
@@ -98,6 +102,15 @@ final class StreamTable {
     long bytes = 0;
     for (Http2Stream stream : open.values()) {
       bytes += stream.output.waitingBytes() + (stream.input.hasEnded() ? 0 : stream.listener().unfinishedBytes());
+    }
+    return bytes;
+  }
+
+  /// What the open streams need of the connection's window.
+  long neededBytes() {
+    long bytes = 0;
+    for (Http2Stream stream : open.values()) {
+      bytes += Math.max(Sender.FREE_BYTES_MAX, stream.input.neededBytes());
     }
     return bytes;
   }

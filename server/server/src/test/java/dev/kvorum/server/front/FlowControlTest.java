@@ -128,6 +128,41 @@ class FlowControlTest {
   }
 
   @Test
+  void theConnectionsWindowStaysSmallForSmallRequestsOneAfterTheOther() {
+    for (int stream = 1; stream < 2_000; stream += 2) {
+      RecordedCall served = client.call(stream).request(1);
+      client.data(stream, message(0, bytes(500)), true);
+      served.call.close(GrpcCode.OK, "");
+      client.read();
+      assertThat(client.window).isBetween(48_000L, 70_000L);
+    }
+  }
+
+  @Test
+  void theConnectionsWindowKeepsRoomForAllRequestsThatHaveRunAtOnce() {
+    for (int stream = 1; stream < 40; stream += 2) {
+      client.call(stream).request(1);
+      client.data(stream, message(0, bytes(10_000)), true);
+    }
+    client.calls.forEach(served -> served.call.close(GrpcCode.OK, ""));
+    for (int stream = 41; stream < 2_000; stream += 2) {
+      RecordedCall served = client.call(stream).request(1);
+      client.data(stream, message(0, bytes(500)), true);
+      served.call.close(GrpcCode.OK, "");
+      client.read();
+      assertThat(client.window).isGreaterThan(20 * 10_000);
+    }
+  }
+
+  @Test
+  void theFirstFrameOfALargeRequestOpensTheConnectionsWindowForTheRest() {
+    client.call(1).request(1);
+    client.data(1, Arrays.copyOf(message(0, bytes(TestConnection.MESSAGE_BYTES_MAX)), 16_384), false);
+    client.read();
+    assertThat(client.window).isGreaterThan(TestConnection.MESSAGE_BYTES_MAX);
+  }
+
+  @Test
   void dataBeyondTheWindowResetsTheStream() {
     client.call(1);
     client.data(1, new byte[WINDOW_BYTES + 1], false);
@@ -143,9 +178,8 @@ class FlowControlTest {
       client.data(stream, new byte[WINDOW_BYTES], false);
     }
     assertThat(client.memory.usedBytes()).isBetween(800_000L, (long) TestConnection.BUDGET_BYTES);
-    assertThat(client.read())
-        .contains("39 RESET ENHANCE_YOUR_CALM", "0 WINDOW " + (1 << 20))
-        .doesNotContain("1 RESET ENHANCE_YOUR_CALM");
+    assertThat(client.read()).contains("39 RESET ENHANCE_YOUR_CALM").doesNotContain("1 RESET ENHANCE_YOUR_CALM");
+    assertThat(client.window).as("unread streams block no other").isGreaterThan(WINDOW_BYTES);
   }
 
   @Test

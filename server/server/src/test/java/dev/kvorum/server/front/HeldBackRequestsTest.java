@@ -151,10 +151,26 @@ class HeldBackRequestsTest {
       connection.data(1, LARGE, false);
     }
     connection.frame(Http2FrameTypes.SETTINGS, Http2Flags.ACK, 0, new byte[0]);
-    assertThat(connection.read()).noneMatch(frame -> frame.startsWith("0 WINDOW"));
+    connection.read();
+    assertThat(connection.window).isEqualTo(65_535 - 20 * LARGE.length - 2 * FIRST_BYTES);
 
     connection.frame(Http2FrameTypes.SETTINGS, Http2Flags.ACK, 0, new byte[0]);
-    assertThat(connection.read()).containsExactly("0 WINDOW " + (20 * LARGE.length + 2 * FIRST_BYTES));
+    assertThat(connection.read()).isEmpty();
+    assertThat(connection.window).isGreaterThan(LARGE.length);
+  }
+
+  /// Otherwise many connections could send more than the budget before any of them is held back.
+  @Test
+  void requestsThatAreHeldBackGetNoRoomInTheConnectionsWindow() {
+    assertThat(connection.window).isEqualTo(65_535);
+    for (int stream = 1; stream < 40; stream += 2) {
+      send(stream, Arrays.copyOf(LARGE, FIRST_BYTES));
+    }
+    connection.frame(Http2FrameTypes.SETTINGS, Http2Flags.ACK, 0, new byte[0]);
+    connection.frame(Http2FrameTypes.SETTINGS, Http2Flags.ACK, 0, new byte[0]);
+    connection.read();
+
+    assertThat(connection.window).isBetween((long) LARGE.length, 3L * LARGE.length);
   }
 
   @Test

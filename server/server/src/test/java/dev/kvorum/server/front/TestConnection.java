@@ -52,6 +52,9 @@ final class TestConnection implements AutoCloseable {
   /// The number of writes that the server has made to its channel.
   int writes;
 
+  /// What the connection's window still allows, by the frames that [#read] has seen. It leaves these frames out.
+  long window = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
+
   private final DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder();
   private final DefaultHttp2FrameReader reader =
       new DefaultHttp2FrameReader(new DefaultHttp2HeadersDecoder(true, 1 << 20));
@@ -94,7 +97,8 @@ final class TestConnection implements AutoCloseable {
     channel.writeInbound(frames);
   }
 
-  private static ByteBuf addFrame(ByteBuf out, int type, int flags, int stream, byte[] payload) {
+  private ByteBuf addFrame(ByteBuf out, int type, int flags, int stream, byte[] payload) {
+    window -= type == Http2FrameTypes.DATA ? payload.length : 0;
     return out.writeMedium(payload.length).writeByte(type).writeByte(flags).writeInt(stream).writeBytes(payload);
   }
 
@@ -234,7 +238,11 @@ final class TestConnection implements AutoCloseable {
 
     @Override
     public void onWindowUpdateRead(ChannelHandlerContext context, int id, int increment) {
-      frames.add(id + " WINDOW " + increment);
+      if (id == 0) {
+        window += increment;
+      } else {
+        frames.add(id + " WINDOW " + increment);
+      }
     }
 
     @Override
