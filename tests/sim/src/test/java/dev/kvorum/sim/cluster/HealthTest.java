@@ -46,9 +46,13 @@ class HealthTest {
   }
 
   private static String answer(Stage stage, Consumer<Consumer<String>> ask) {
+    return answer(stage, 8 * SECOND, ask);
+  }
+
+  private static String answer(Stage stage, long limitNanos, Consumer<Consumer<String>> ask) {
     List<String> answers = new ArrayList<>();
     stage.scheduler.spawn(null, "test", () -> ask.accept(answers::add));
-    assertThat(stage.within(8 * SECOND, () -> !answers.isEmpty())).as("an answer in time").isTrue();
+    assertThat(stage.within(limitNanos, () -> !answers.isEmpty())).as("an answer in time").isTrue();
     return answers.getFirst();
   }
 
@@ -63,8 +67,14 @@ class HealthTest {
   }
 
   private static String read(Stage stage, Node node) {
+    return read(stage, node, 8 * SECOND);
+  }
+
+  private static String read(Stage stage, Node node, long limitNanos) {
     return answer(
-        stage, done -> member(node).kv().range(Request.Range.at(KEY, Bytes.EMPTY, 0), Caller.LOCAL, reply(done)));
+        stage,
+        limitNanos,
+        done -> member(node).kv().range(Request.Range.at(KEY, Bytes.EMPTY, 0), Caller.LOCAL, reply(done)));
   }
 
   private static void hangWithAPutWaiting(Stage stage, Node node) {
@@ -84,7 +94,8 @@ class HealthTest {
 
     assertThat(probe(stage, node, true)).isEqualTo(TIMED_OUT);
     assertThat(probe(stage, node, false)).isEqualTo(OK);
-    assertThat(read(stage, node)).as("the read of `etcdctl endpoint health`").isEqualTo(TIMED_OUT);
+    // A read that waits for a stalled WAL has twice the request timeout.
+    assertThat(read(stage, node, 15 * SECOND)).as("the read of `etcdctl endpoint health`").isEqualTo(TIMED_OUT);
     assertThat(Stream.generate(() -> probe(stage, node, true)).limit(10)).as("when the sync returns").endsWith(OK);
     assertThat(read(stage, node)).isEqualTo(OK);
   }
