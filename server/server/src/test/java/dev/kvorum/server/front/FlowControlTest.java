@@ -28,6 +28,13 @@ class FlowControlTest {
     return client.read().stream().filter(frame -> frame.contains("DATA")).toList();
   }
 
+  private void serveSmallRequest(int stream) {
+    RecordedCall served = client.call(stream).request(1);
+    client.data(stream, message(0, bytes(500)), true);
+    served.call.close(GrpcCode.OK, "");
+    client.read();
+  }
+
   @Test
   void aResponseWaitsForBothWindowsAndItsTrailersFollowIt() {
     RecordedCall served = client.call(1);
@@ -130,10 +137,7 @@ class FlowControlTest {
   @Test
   void theConnectionsWindowStaysSmallForSmallRequestsOneAfterTheOther() {
     for (int stream = 1; stream < 2_000; stream += 2) {
-      RecordedCall served = client.call(stream).request(1);
-      client.data(stream, message(0, bytes(500)), true);
-      served.call.close(GrpcCode.OK, "");
-      client.read();
+      serveSmallRequest(stream);
       assertThat(client.window).isBetween(48_000L, 70_000L);
     }
   }
@@ -146,10 +150,7 @@ class FlowControlTest {
     }
     client.calls.forEach(served -> served.call.close(GrpcCode.OK, ""));
     for (int stream = 41; stream < 2_000; stream += 2) {
-      RecordedCall served = client.call(stream).request(1);
-      client.data(stream, message(0, bytes(500)), true);
-      served.call.close(GrpcCode.OK, "");
-      client.read();
+      serveSmallRequest(stream);
       assertThat(client.window).isGreaterThan(20 * 10_000);
     }
   }
@@ -179,7 +180,9 @@ class FlowControlTest {
     }
     assertThat(client.memory.usedBytes()).isBetween(800_000L, (long) TestConnection.BUDGET_BYTES);
     assertThat(client.read()).contains("39 RESET ENHANCE_YOUR_CALM").doesNotContain("1 RESET ENHANCE_YOUR_CALM");
-    assertThat(client.window).as("unread streams block no other").isGreaterThan(WINDOW_BYTES);
+    // The last refill came after 14 of the 20 streams. A stream without data counts with 1 KiB.
+    long refilled = 65_535 + 2 * (14 * WINDOW_BYTES + 6 * 1024);
+    assertThat(client.window).as("unread streams block no other").isEqualTo(refilled - 6 * WINDOW_BYTES);
   }
 
   @Test

@@ -156,7 +156,9 @@ class HeldBackRequestsTest {
 
     connection.frame(Http2FrameTypes.SETTINGS, Http2Flags.ACK, 0, new byte[0]);
     assertThat(connection.read()).isEmpty();
-    assertThat(connection.window).isGreaterThan(LARGE.length);
+    assertThat(connection.window)
+        .as("the start, and what each of the three streams needs")
+        .isEqualTo(65_535 + 65_536 + LARGE.length + FIRST_BYTES);
   }
 
   /// Otherwise many connections could send more than the budget before any of them is held back.
