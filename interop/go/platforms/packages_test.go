@@ -37,6 +37,7 @@ const (
 	serviceState = "echo $(systemctl is-active etcd) $(systemctl is-enabled etcd)"
 	servicePID   = "systemctl show --value -p MainPID etcd"
 	readGreeting = "etcdctl get greeting --print-value-only"
+	verifyBackup = "etcdutl backup verify file:///mnt/backup/production --key-file /etc/etcd/backup.key"
 )
 
 // configure enables every example of the settings file, among them TLS and the backup, for a cluster of one member.
@@ -47,7 +48,7 @@ issue ca
 issue member -CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE -addext subjectAltName=IP:127.0.0.1,IP:127.0.0.2
 (umask 077; openssl rand -base64 32 >backup.key)
 chown etcd member.key backup.key
-install -d -o etcd /mnt/backup
+install -d -o etcd /mnt/backup/production
 mkdir /etc/systemd/system/etcd.service.d
 sed -n 's/^#   //p' /etc/default/etcd >/etc/systemd/system/etcd.service.d/override.conf
 systemctl daemon-reload
@@ -71,6 +72,7 @@ func TestThePackages(t *testing.T) {
 			anInstalledArchiveIsNotOverwritten(d, manager)
 			theInstallationStartsNothing(d, manager)
 			theMemberServesWithTLSAndABackup(d)
+			theMemberStartsWithoutItsBackupVolume(d)
 			anUpgradeRestartsOnlyARunningMember(d, manager)
 			theDataOutlivesThePackage(d, manager)
 		})
@@ -103,7 +105,17 @@ func theMemberServesWithTLSAndABackup(d debian) {
 	d.must(configure)
 	d.must("systemctl enable --now etcd; etcdctl put greeting hello")
 	d.must("grep -q libnetty_tcnative /proc/$(" + servicePID + ")/maps")
-	d.await("etcdutl backup verify file:///mnt/backup --key-file /etc/etcd/backup.key")
+	d.await(verifyBackup)
+}
+
+func theMemberStartsWithoutItsBackupVolume(d debian) {
+	d.must(`systemctl stop etcd; mv /mnt/backup /mnt/volume; mkdir /mnt/backup
+mount --make-rshared / # as systemd does outside a container
+echo '/absent /mnt/backup ext4 nofail' >/etc/fstab; systemctl daemon-reload
+systemctl start etcd; etcdctl put late value`)
+	d.await("journalctl -u etcd | grep 'the backup failed'")
+	d.must("mount --bind /mnt/volume /mnt/backup")
+	d.await(verifyBackup + " | grep 'up to revision 3'")
 }
 
 func anUpgradeRestartsOnlyARunningMember(d debian, manager packageManager) {
