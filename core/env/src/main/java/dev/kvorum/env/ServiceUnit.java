@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /// The systemd unit that runs this process, if there is one: which of its settings can cause a failure.
 public final class ServiceUnit {
-  /// Pairs of a part of a failure's text, and the settings that cause it. The first match counts.
+  /// Pairs of a part of a failure's text, and its causes. The first match counts.
   private static final String[][] CAUSES = {
     {"native thread", "TasksMax=, LimitNPROC= or LimitAS="},
     {"too many open files", "LimitNOFILE="},
@@ -14,11 +14,11 @@ public final class ServiceUnit {
     {"cannot allocate memory", "LimitAS= or LimitDATA="},
     {"address family", "RestrictAddressFamilies="},
     {"bind: permission denied", "CapabilityBoundingSet=, AmbientCapabilities= or PrivateUsers="},
-    {"cannot assign requested address", "PrivateNetwork="},
-    {"network is unreachable", "PrivateNetwork="},
+    {"cannot assign requested address", "an address that this machine does not have, or PrivateNetwork="},
+    {"network is unreachable", "a missing route, or PrivateNetwork="},
     {"read-only file system", "ProtectSystem=, ProtectHome=, ReadOnlyPaths= or DynamicUser="},
-    {"permission denied", "User=, UMask=, ProtectHome=, InaccessiblePaths= or NoExecPaths="},
-    {"no such file or directory", "PrivateTmp=, ProtectHome=, TemporaryFileSystem= or RootDirectory="},
+    {"permission denied", "file permissions, or User=, UMask=, ProtectHome=, InaccessiblePaths= or NoExecPaths="},
+    {"no such file or directory", "a wrong path, or PrivateTmp=, ProtectHome=, TemporaryFileSystem= or RootDirectory="},
     {"operation not permitted", "SystemCallFilter=, CapabilityBoundingSet=, RestrictFileSystems= or IPAddressDeny="},
   };
 

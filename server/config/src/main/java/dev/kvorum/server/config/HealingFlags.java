@@ -42,7 +42,7 @@ final class HealingFlags {
       }
       notes.add(
           Note.warn(
-              "correct --initial-cluster, or this member will not start after a loss of its data",
+              "correct --initial-cluster or --name. Otherwise this member will not start after a loss of its data",
               "error", String.valueOf(e.getMessage())));
     }
   }
