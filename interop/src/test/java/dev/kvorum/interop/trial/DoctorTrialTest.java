@@ -197,6 +197,34 @@ class DoctorTrialTest {
 
   @LongTier
   @Test
+  void aFollowerWithAWrongOrMissingBackupKeyIsFound() throws Exception {
+    String url = "--backup-url=file://" + Files.createDirectory(directory.resolve("backup"));
+    Path key = Files.writeString(directory.resolve("key"), "1".repeat(64));
+    Path wrongKey = Files.writeString(directory.resolve("wrong-key"), "2".repeat(64));
+    try (Cluster cluster = Cluster.start(directory, Collections.nCopies(3, OURS), url, "--backup-key-file=" + key)) {
+      assertThat(doctor(cluster.leader()).codes()).isEmpty();
+      Node follower = cluster.follower();
+      for (Object file : List.of(wrongKey, "")) {
+        follower.addFlags("--backup-key-file=" + file);
+        follower.restartAs(OURS);
+        await(cluster.leader(), "backup-keys-differ");
+      }
+    }
+  }
+
+  @LongTier
+  @Test
+  void aMemberThatListensAtAWrongPeerUrlIsFound() {
+    try (Cluster cluster = Cluster.start(directory, Collections.nCopies(3, OURS))) {
+      Node follower = cluster.follower();
+      follower.addFlags("--listen-peer-urls=http://127.0.0.1:" + Ports.reserve());
+      follower.restartAs(OURS);
+      assertThat(await(follower, "link-cut").output()).contains("--listen-peer-urls");
+    }
+  }
+
+  @LongTier
+  @Test
   void aBackupWhoseDirectoryIsGoneIsFound() throws Exception {
     Path store = Files.createDirectory(directory.resolve("backup"));
     try (Cluster cluster = Cluster.start(directory, List.of(OURS), "--backup-url=file://" + store)) {

@@ -118,6 +118,9 @@ record EndpointAnswers(Map<String, Message> received, Map<String, CallException>
     if (received.isEmpty()) {
       StringBuilder text = new StringBuilder("cannot examine the cluster");
       failed.forEach((endpoint, why) -> text.append("\n  ").append(endpoint).append(": ").append(reason(why)));
+      if (failed.values().stream().anyMatch(why -> Session.refused(why) instanceof TimeoutFailure)) {
+        text.append("\nA member does not answer until it has entered its cluster. Its log says what it waits for.");
+      }
       throw new ToolException(ExitStatus.BAD_CONNECTION, text.toString());
     }
     return received.values().iterator().next();

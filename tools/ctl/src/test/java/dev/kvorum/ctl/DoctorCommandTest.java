@@ -92,7 +92,7 @@ class DoctorCommandTest {
     String closed = "doctor --endpoints 127.0.0.1:" + Ports.reserve();
     Outcome unanswered = tool.run(closed);
     assertThat(unanswered.status()).isEqualTo(2);
-    assertThat(unanswered.err()).contains("cannot examine the cluster", "connection refused");
+    assertThat(unanswered.err()).contains("cannot examine the cluster", "connection refused", "Its log says");
 
     Outcome warned = tool.run(closed + "," + tool.endpoint());
     assertThat(warned.status()).isEqualTo(10);

@@ -27,6 +27,32 @@ final class BackupRules {
         .findFirst()
         .ifPresent(history -> findings.add(notRestored(cluster, history)));
     partlyOff(cluster).ifPresent(findings::add);
+    differentKeys(cluster).ifPresent(findings::add);
+  }
+
+  /// Each voter must decrypt what each other voter encrypts. The order of the keys differs while they are changed.
+  private static Optional<Finding> differentKeys(ClusterFacts cluster) {
+    List<ExaminedMember> voters =
+        cluster.answering().stream().filter(member -> !member.isLearner() && !keyIds(member).isEmpty()).toList();
+    for (ExaminedMember writer : voters) {
+      List<ExaminedMember> lacking =
+          voters.stream().filter(reader -> !keyIds(reader).contains(keyIds(writer).get(0))).toList();
+      if (!lacking.isEmpty()) {
+        return Optional.of(
+            new Finding(
+                Problem.BACKUP_KEYS_DIFFER, false, 0,
+                "The backup keys of " + ExaminedMember.labels(lacking) + " differ from those of " + writer.label()
+                    + ". The continuous backup stops while a member with the wrong keys leads.",
+                "Give every voter the same --backup-key-file, and restart the changed members. On each machine, the"
+                    + " command shows whether its keys open the backup.",
+                Step.shell("etcdutl backup verify \"$ETCD_BACKUP_URL\" --key-file \"$ETCD_BACKUP_KEY_FILE\"")));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static List<Long> keyIds(ExaminedMember member) {
+    return member.facts().backup().keyIds();
   }
 
   /// Needs the facts of a current Kvorum. Through etcd's API, a member without metrics also seems to have no backup.

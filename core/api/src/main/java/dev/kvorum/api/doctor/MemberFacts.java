@@ -73,11 +73,13 @@ public record MemberFacts(
   ///     since the member's start; 0 if unknown
   /// @param intervalSeconds of a continuous backup
   /// @param unrestoredHistory a history with data beside which the cluster began empty, or the empty string
-  public record Backup(boolean isContinuous, long ageSeconds, long intervalSeconds, String unrestoredHistory) {
+  /// @param keyIds of the keys that decrypt. The first one encrypts, and 0 stands for no encryption. Empty if unknown
+  public record Backup(
+      boolean isContinuous, long ageSeconds, long intervalSeconds, String unrestoredHistory, List<Long> keyIds) {
     public static final Backup UNKNOWN = new Backup(false, 0, 0);
 
     public Backup(boolean isContinuous, long ageSeconds, long intervalSeconds) {
-      this(isContinuous, ageSeconds, intervalSeconds, "");
+      this(isContinuous, ageSeconds, intervalSeconds, "", List.of());
     }
   }
 

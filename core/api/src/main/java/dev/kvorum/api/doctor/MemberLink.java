@@ -16,7 +16,7 @@ public record MemberLink(
     UP,
     /// A member does not answer, or the link has just failed.
     DOWN,
-    /// The link has been down for a while, during which other members have reached its end.
+    /// The link has been down for a while, during which both ends have had a working link.
     CUT
   }
 
@@ -45,17 +45,17 @@ public record MemberLink(
   }
 
   /// A member that has just started or come back is not cut from the others, although their links to it have long been
-  /// down. So each end must have had a working link to some member meanwhile.
+  /// down. So each end must have had a working link with some member meanwhile, in either direction.
   private static boolean isCut(ExaminedMember from, ExaminedMember to, List<ExaminedMember> members) {
     return to.isReachable()
         && told(from, to).anyMatch(link -> !link.isUp() && link.isSettled())
-        && isReached(to, members)
-        && isReached(from, members);
+        && hasWorkingLink(to, members)
+        && hasWorkingLink(from, members);
   }
 
-  private static boolean isReached(ExaminedMember member, List<ExaminedMember> members) {
+  private static boolean hasWorkingLink(ExaminedMember member, List<ExaminedMember> members) {
     return members.stream()
-        .flatMap(other -> other.network().isKnown() ? told(other, member) : told(member, other))
+        .flatMap(other -> Stream.concat(told(other, member), told(member, other)))
         .anyMatch(link -> link.isUp() && link.isSettled());
   }
 

@@ -50,7 +50,8 @@ final class NetworkRules {
 
   private static Finding cut(ClusterFacts cluster, MemberLink link) {
     String message = "The link between " + link.label() + " is cut, although both run.";
-    String advice = "Check the routes, firewalls and peer certificates between the two, in both directions. ";
+    String advice =
+        "Check the routes, firewalls, peer certificates and --listen-peer-urls of the two, in both directions. ";
     for (ExaminedMember end : link.ends()) {
       if (strands(cluster, link, end)) {
         return new Finding(

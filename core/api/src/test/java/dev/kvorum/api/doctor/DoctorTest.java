@@ -176,6 +176,12 @@ class DoctorTest {
   }
 
   @Test
+  void theLinksOfAMemberThatReachesTheOthersButAcceptsNoConnectionsAreCut() {
+    connect(1, true, "13", "23");
+    assertFound("link-cut", "link-cut");
+  }
+
+  @Test
   void theLinksOfAMemberThatIsDownOrHasJustComeBackAreNotCut() {
     connect(1, true, "12", "32", "21", "23");
     assertFound();
@@ -436,7 +442,7 @@ class DoctorTest {
 
   @Test
   void aBackupThatWasNotRestoredIsCritical() {
-    all.forEach(draft -> draft.backup = new Backup(true, 1, 2, "cdf818194e3a8c32-3a089649"));
+    all.forEach(draft -> draft.backup = new Backup(true, 1, 2, "cdf818194e3a8c32-3a089649", List.of()));
     assertFound("backup-not-restored!");
     assertThat(command()).startsWith("etcdutl backup list");
     all.forEach(draft -> draft.allowsCommands = true);
@@ -462,6 +468,24 @@ class DoctorTest {
     assertThat(findings().get(0).message()).endsWith("leads: m2, m3.");
     all.subList(1, 3).forEach(draft -> draft.isLearner = true);
     assertFound();
+  }
+
+  @Test
+  void votersMustKnowEachOthersBackupKeysInAnyOrder() {
+    all.forEach(draft -> draft.backup = withKeys(1L));
+    follower.backup = withKeys(1L, 2L);
+    assertFound();
+    follower.backup = withKeys(2L, 1L);
+    assertFound("backup-keys-differ");
+    assertThat(findings().get(0).message()).startsWith("The backup keys of m1, m3 differ from those of m2.");
+    leader.backup = withKeys(1L, 2L);
+    all.get(2).backup = withKeys(); // an older Kvorum
+    addReplica().backup = withKeys(3L);
+    assertFound();
+  }
+
+  private static Backup withKeys(Long... ids) {
+    return new Backup(true, 1, 2, "", List.of(ids));
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.kvorum.env.FailureReason;
 import dev.kvorum.env.TypedText;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,6 +81,11 @@ public final class BackupKeys {
 
   public boolean isEmpty() {
     return keys.isEmpty();
+  }
+
+  /// The IDs that the headers of objects have, which are no secret. Without keys, the only ID is 0.
+  public List<Long> ids() {
+    return isEmpty() ? List.of(0L) : keys.stream().map(key -> ByteBuffer.wrap(Encryption.idOf(key)).getLong()).toList();
   }
 
   List<byte[]> all() {

@@ -67,7 +67,7 @@ final class Encryption {
         keys.isEmpty() ? "is encrypted, and no key file is given" : "is encrypted with a key that the key file lacks");
   }
 
-  private static byte[] idOf(byte[] masterKey) {
+  static byte[] idOf(byte[] masterKey) {
     return Arrays.copyOf(hmac(masterKey, MAGIC, " key id"), KEY_ID_BYTES);
   }
 

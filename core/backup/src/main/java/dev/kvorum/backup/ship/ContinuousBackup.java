@@ -98,6 +98,10 @@ public final class ContinuousBackup implements Extension {
     return target.options();
   }
 
+  public List<Long> keyIds() {
+    return target.keys().ids();
+  }
+
   /// Begins the rounds.
   @Override
   public void ready() {

@@ -198,6 +198,7 @@ final class LocalFacts {
     } else {
       facts
           .setHasContinuousBackup(true)
+          .addAllBackupKeyIds(backup.keyIds())
           .setUnrestoredHistory(backup.status().progress().getUnrestoredHistory())
           .setBackupAgeSeconds(seconds(backup.status().progress().getLagNanos()))
           .setBackupIntervalSeconds(seconds(backup.options().intervalNanos()));
