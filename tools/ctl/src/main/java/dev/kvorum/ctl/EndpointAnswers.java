@@ -118,8 +118,10 @@ record EndpointAnswers(Map<String, Message> received, Map<String, CallException>
     if (received.isEmpty()) {
       StringBuilder text = new StringBuilder("cannot examine the cluster");
       failed.forEach((endpoint, why) -> text.append("\n  ").append(endpoint).append(": ").append(reason(why)));
-      if (failed.values().stream().anyMatch(why -> Session.refused(why) instanceof TimeoutFailure)) {
-        text.append("\nA member does not answer until it has entered its cluster. Its log says what it waits for.");
+      if (failed.values().stream().anyMatch(why -> reason(why).contains("tls: "))) {
+        text.append("\nCheck --cacert, --cert and --key, and the scheme of the endpoints.");
+      } else if (failed.values().stream().anyMatch(why -> Session.refused(why) instanceof TimeoutFailure)) {
+        text.append("\nCheck --endpoints. A member that has not entered its cluster does not answer, and logs why.");
       }
       throw new ToolException(ExitStatus.BAD_CONNECTION, text.toString());
     }

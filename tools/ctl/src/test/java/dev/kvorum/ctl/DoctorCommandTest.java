@@ -3,6 +3,8 @@ package dev.kvorum.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.client.rpc.CallException;
 import dev.kvorum.ctl.Etcdctl.Outcome;
 import dev.kvorum.embed.Kvorum;
 import dev.kvorum.testing.Await;
@@ -11,6 +13,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -88,11 +91,19 @@ class DoctorCommandTest {
   }
 
   @Test
+  void aFailureOfTlsNamesItsFlags() {
+    CallException failure = new CallException(GrpcCode.DEADLINE_EXCEEDED, "tls: certificate required", false);
+    assertThatThrownBy(new EndpointAnswers(Map.of(), Map.of("10.0.0.1:2379", failure))::first)
+        .hasMessageContaining("Check --cacert")
+        .hasMessageNotContaining("Check --endpoints");
+  }
+
+  @Test
   void theExitStatusTellsFindingsFromAFailureToAsk() {
     String closed = "doctor --endpoints 127.0.0.1:" + Ports.reserve();
     Outcome unanswered = tool.run(closed);
     assertThat(unanswered.status()).isEqualTo(2);
-    assertThat(unanswered.err()).contains("cannot examine the cluster", "connection refused", "Its log says");
+    assertThat(unanswered.err()).contains("cannot examine the cluster", "connection refused", "Check --endpoints");
 
     Outcome warned = tool.run(closed + "," + tool.endpoint());
     assertThat(warned.status()).isEqualTo(10);
