@@ -294,7 +294,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Operations on the backup store of {{ $labels.job }} keep failing. Read the leader's log."
+          summary: "Operations on the backup store of {{ $labels.job }} keep failing. Read the members' logs."
       - alert: KvorumBackupGap
         # increase() misses a gap that a member records between its start and the first scrape.
         expr: >-

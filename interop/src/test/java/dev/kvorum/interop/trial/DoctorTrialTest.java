@@ -58,7 +58,7 @@ class DoctorTrialTest {
     List<DoctorRun> runs = new ArrayList<>();
     Await.until(
         "doctor finds " + code,
-        Duration.ofMinutes(2),
+        Duration.ofMinutes(3),
         () -> {
           Await.pause(runs.isEmpty() ? 0 : 1_000_000_000);
           runs.add(DoctorRun.of(directory, node.clientUrl(), ""));
@@ -209,6 +209,22 @@ class DoctorTrialTest {
         follower.restartAs(OURS);
         await(cluster.leader(), "backup-keys-differ");
       }
+    }
+  }
+
+  @LongTier
+  @Test
+  void aLeaderThatWritesTheBackupToItsOwnDiskIsFound() throws Exception {
+    String url = "--backup-url=file://" + Files.createDirectory(directory.resolve("backup"));
+    try (Cluster cluster = Cluster.start(directory, Collections.nCopies(3, OURS), url)) {
+      Node unmounted = cluster.follower();
+      unmounted.addFlags("--backup-url=file://" + Files.createDirectory(directory.resolve("local")));
+      unmounted.restartAs(OURS);
+      cluster.lead(unmounted);
+      put(unmounted, 1, 1);
+
+      assertThat(await(unmounted, "backup-not-shared").follow("backup-not-shared")).contains("Snapshot saved");
+      assertThat(unmounted.log()).content().contains("the store lacks this cluster's earlier backup");
     }
   }
 

@@ -46,7 +46,8 @@ record BackupSource(StoreUrl url, ObjectStore store, BackupKeys keys) implements
           url + " holds no backup " + GoText.quote(choice) + ", but " + all.stream().map(History::name).toList());
     }
     if (chosen.isEmpty()) {
-      throw new IOException(url + " holds no backup; give the URL exactly as in the members' --backup-url");
+      throw new IOException(
+          url + " holds no backup; check the mount, and give the URL exactly as in the members' --backup-url");
     }
     return chosen;
   }

@@ -13,6 +13,8 @@ final class BackupRules {
   /// Allows for a daily job.
   private static final long SNAPSHOT_SECONDS_MAX = 25 * 3_600;
 
+  private static final String VARIABLES = " First set its variables as in the member's settings (/etc/default/etcd).";
+
   private BackupRules() {}
 
   static void check(ClusterFacts cluster, List<Finding> findings) {
@@ -27,28 +29,51 @@ final class BackupRules {
         .findFirst()
         .ifPresent(history -> findings.add(notRestored(cluster, history)));
     partlyOff(cluster).ifPresent(findings::add);
+    notShared(cluster).ifPresent(findings::add);
     differentKeys(cluster).ifPresent(findings::add);
   }
 
+  private static Optional<Finding> notShared(ClusterFacts cluster) {
+    List<ExaminedMember> lacking =
+        cluster.answering().stream()
+            .filter(member -> !member.isLearner() && member.id() != cluster.leaderId())
+            .filter(member -> member.facts().backup().lacksLeadersObjects())
+            .toList();
+    if (lacking.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Finding(
+            Problem.BACKUP_NOT_SHARED, false, 0,
+            "These members do not find the leader's backup at their --backup-url: " + ExaminedMember.labels(lacking)
+                + ".",
+            "Check the mount and --backup-url on every voter, including the leader, which may write to its own disk."
+                + " Each member checks once a minute. Until this finding ends, save snapshots.",
+            cluster.best().saveSnapshot()));
+  }
+
   /// Each voter must decrypt what each other voter encrypts. The order of the keys differs while they are changed.
+  /// Names the fewest members that disagree with one voter.
   private static Optional<Finding> differentKeys(ClusterFacts cluster) {
     List<ExaminedMember> voters =
         cluster.answering().stream().filter(member -> !member.isLearner() && !keyIds(member).isEmpty()).toList();
-    for (ExaminedMember writer : voters) {
-      List<ExaminedMember> lacking =
-          voters.stream().filter(reader -> !keyIds(reader).contains(keyIds(writer).get(0))).toList();
-      if (!lacking.isEmpty()) {
-        return Optional.of(
-            new Finding(
-                Problem.BACKUP_KEYS_DIFFER, false, 0,
-                "The backup keys of " + ExaminedMember.labels(lacking) + " differ from those of " + writer.label()
-                    + ". The continuous backup stops while a member with the wrong keys leads.",
-                "Give every voter the same --backup-key-file, and restart the changed members. On each machine, the"
-                    + " command shows whether its keys open the backup.",
-                Step.shell("etcdutl backup verify \"$ETCD_BACKUP_URL\" --key-file \"$ETCD_BACKUP_KEY_FILE\"")));
-      }
-    }
-    return Optional.empty();
+    return voters.stream()
+        .filter(writer -> !unableToRead(writer, voters).isEmpty())
+        .min(Comparator.comparingInt(writer -> unableToRead(writer, voters).size()))
+        .map(
+            writer ->
+                new Finding(
+                    Problem.BACKUP_KEYS_DIFFER, false, 0,
+                    "The backup keys of " + ExaminedMember.labels(unableToRead(writer, voters))
+                        + " differ from those of " + writer.label()
+                        + ". The continuous backup stops while a member with the wrong keys leads.",
+                    "Overwrite no key yet. On each machine, the command shows whether its keys open the backup."
+                        + VARIABLES + " Then give every voter the right file, and restart the changed members.",
+                    Step.shell("etcdutl backup verify \"$ETCD_BACKUP_URL\" --key-file \"$ETCD_BACKUP_KEY_FILE\"")));
+  }
+
+  private static List<ExaminedMember> unableToRead(ExaminedMember writer, List<ExaminedMember> voters) {
+    return voters.stream().filter(reader -> !keyIds(reader).contains(keyIds(writer).get(0))).toList();
   }
 
   private static List<Long> keyIds(ExaminedMember member) {
@@ -82,7 +107,9 @@ final class BackupRules {
         Problem.BACKUP_NOT_RESTORED, true, 0,
         "This cluster began empty, but its backup holds the data of an earlier cluster: " + history + ".",
         "If the volumes were lost, stop the clients, and restore that history"
-            + (isLive ? ". The command prints the plan, and changes nothing." : " with `etcdutl backup restore`.")
+            + (isLive
+                ? ". The command prints the plan, and changes nothing."
+                : " with `etcdutl backup restore`. The command lists the backup." + VARIABLES)
             + " If that history is not wanted, delete its directory in the store, or give this cluster its own"
             + " --backup-url.",
         isLive

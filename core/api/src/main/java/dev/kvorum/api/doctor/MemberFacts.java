@@ -74,12 +74,14 @@ public record MemberFacts(
   /// @param intervalSeconds of a continuous backup
   /// @param unrestoredHistory a history with data beside which the cluster began empty, or the empty string
   /// @param keyIds of the keys that decrypt. The first one encrypts, and 0 stands for no encryption. Empty if unknown
+  /// @param lacksLeadersObjects whether the member did not find them in its store, when it last followed as a voter
   public record Backup(
-      boolean isContinuous, long ageSeconds, long intervalSeconds, String unrestoredHistory, List<Long> keyIds) {
+      boolean isContinuous, long ageSeconds, long intervalSeconds, String unrestoredHistory, List<Long> keyIds,
+      boolean lacksLeadersObjects) {
     public static final Backup UNKNOWN = new Backup(false, 0, 0);
 
     public Backup(boolean isContinuous, long ageSeconds, long intervalSeconds) {
-      this(isContinuous, ageSeconds, intervalSeconds, "", List.of());
+      this(isContinuous, ageSeconds, intervalSeconds, "", List.of(), false);
     }
   }
 

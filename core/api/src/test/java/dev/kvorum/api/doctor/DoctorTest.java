@@ -442,7 +442,7 @@ class DoctorTest {
 
   @Test
   void aBackupThatWasNotRestoredIsCritical() {
-    all.forEach(draft -> draft.backup = new Backup(true, 1, 2, "cdf818194e3a8c32-3a089649", List.of()));
+    all.forEach(draft -> draft.backup = new Backup(true, 1, 2, "cdf818194e3a8c32-3a089649", List.of(), false));
     assertFound("backup-not-restored!");
     assertThat(command()).startsWith("etcdutl backup list");
     all.forEach(draft -> draft.allowsCommands = true);
@@ -485,7 +485,26 @@ class DoctorTest {
   }
 
   private static Backup withKeys(Long... ids) {
-    return new Backup(true, 1, 2, "", List.of(ids));
+    return new Backup(true, 1, 2, "", List.of(ids), false);
+  }
+
+  @Test
+  void theMemberWhoseKeyDiffersFromAllOthersIsNamed() {
+    all.forEach(draft -> draft.backup = withKeys(1L));
+    leader.backup = withKeys(2L);
+    assertThat(findings().get(0).message()).startsWith("The backup keys of m1 differ from those of m2.");
+  }
+
+  @Test
+  void onlyAVoterThatFollowsMustFindTheLeadersBackup() {
+    Backup lacking = new Backup(true, 1, 2, "", List.of(), true);
+    all.forEach(draft -> draft.backup = withKeys());
+    leader.backup = lacking;
+    addReplica().backup = lacking;
+    assertFound();
+    follower.backup = lacking;
+    assertFound("backup-not-shared");
+    assertThat(findings().get(0).message()).endsWith("--backup-url: m2.");
   }
 
   @Test

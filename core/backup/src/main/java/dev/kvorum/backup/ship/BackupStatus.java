@@ -24,6 +24,7 @@ public final class BackupStatus {
   private volatile BackupProgress progress = BackupProgress.getDefaultInstance();
   private volatile long completeAtNanos;
   private volatile long bufferBytes;
+  private volatile boolean lacksLeadersObjects;
 
   BackupStatus(Clock clock) {
     this.clock = clock;
@@ -47,6 +48,15 @@ public final class BackupStatus {
 
   public long bufferBytes() {
     return bufferBytes;
+  }
+
+  /// Whether the last [StoreCheck] has failed. It means nothing on the leader or a learner.
+  public boolean lacksLeadersObjects() {
+    return lacksLeadersObjects;
+  }
+
+  void storeChecked(boolean isFound) {
+    lacksLeadersObjects = !isFound;
   }
 
   void update(BackupProgress now) {

@@ -46,6 +46,7 @@ public final class ContinuousBackup implements Extension {
   private final LogShipper shipper;
   private final SnapshotSchedule snapshots;
   private final BackupListing listing;
+  private final StoreCheck storeCheck;
 
   private LogBuffer buffer;
   private boolean isLeader;
@@ -74,6 +75,7 @@ public final class ContinuousBackup implements Extension {
     this.snapshots = new SnapshotSchedule(local, target, status, () -> mustList = true);
     this.shipper = new LogShipper(local, target, status, marker, snapshots::writeFailed);
     this.listing = new BackupListing(local, target, status, marker);
+    this.storeCheck = new StoreCheck(local, target, status, storeLoop);
     this.buffer = emptyBuffer();
   }
 
@@ -299,6 +301,7 @@ public final class ContinuousBackup implements Extension {
     if (progress.getIndex() != 0) {
       status.update(progress);
       buffer.release(progress.getIndex());
+      storeCheck.proceed(progress);
     }
   }
 

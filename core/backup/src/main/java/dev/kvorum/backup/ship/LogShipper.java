@@ -101,6 +101,10 @@ final class LogShipper {
           .addKeyValue("history", history.name())
           .addKeyValue("others", tails.stream().map(tail -> tail.history().name()).toList())
           .log("the store holds other backups with this cluster ID, which this cluster does not continue");
+    } else if (marked != 0) {
+      LOG.atWarn()
+          .addKeyValue("history", history.name())
+          .log("the store lacks this cluster's earlier backup; unless --backup-url is new, check the mount");
     }
     return first;
   }

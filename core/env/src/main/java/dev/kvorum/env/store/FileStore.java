@@ -2,6 +2,7 @@ package dev.kvorum.env.store;
 
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
+import dev.kvorum.env.FailureReason;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
@@ -61,6 +62,7 @@ public record FileStore(Disk disk, Path root) implements ObjectStore {
   public void put(String name, long sizeHintBytes, Content content) throws IOException {
     Path directory = directoryOf(name);
     if (!disk.isDirectory(directory)) {
+      createRoot();
       createShared(directory);
       disk.syncNames(directory);
     }
@@ -77,6 +79,19 @@ public record FileStore(Disk disk, Path root) implements ObjectStore {
       throw e;
     }
     disk.syncDirectory(directory);
+  }
+
+  private void createRoot() throws IOException {
+    if (!disk.isDirectory(root)) {
+      try {
+        createShared(root);
+      } catch (IOException e) {
+        throw new IOException(
+            "the directory " + root + " does not exist. Is its file system mounted? It cannot be created: "
+                + FailureReason.sentence(e),
+            e);
+      }
+    }
   }
 
   private void createShared(Path directory) throws IOException {

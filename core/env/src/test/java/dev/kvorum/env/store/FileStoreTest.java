@@ -33,6 +33,13 @@ class FileStoreTest {
   }
 
   @Test
+  void aWriteThatCannotCreateTheDirectorySaysThatItIsMissing() throws IOException {
+    Path missing = Files.createFile(root.resolve("volume")).resolve("backup");
+    assertThatThrownBy(() -> new FileStore(Disks.ofThisMachine(), missing).put("a/b", 1, out -> out.write(1)))
+        .hasMessageContainingAll(missing + " does not exist", "mounted", "not a directory");
+  }
+
+  @Test
   void anObjectIsListedOnlyWhenItIsComplete() throws IOException {
     store.put(
         "a/b",

@@ -1,0 +1,68 @@
+package dev.kvorum.backup.ship;
+
+import dev.kvorum.api.backuppb.BackupProgress;
+import dev.kvorum.backup.format.History;
+import dev.kvorum.backup.format.ObjectName;
+import dev.kvorum.member.MemberView;
+import dev.kvorum.state.membership.ClusterMember;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// Checks on a follower that its store has what the leader has shipped. If a shared file system is not mounted on one
+/// of them, the same URL leads to different directories, and no write fails. Owned by the apply loop.
+final class StoreCheck {
+  private static final String FIND = "find the leader's objects";
+
+  private final MemberView local;
+  private final BackupTarget target;
+  private final BackupStatus status;
+  private final StoreLoop storeLoop;
+
+  private @Nullable BackupProgress reported;
+  private long reportedAtNanos;
+  private boolean isBusy;
+
+  StoreCheck(MemberView local, BackupTarget target, BackupStatus status, StoreLoop storeLoop) {
+    this.local = local;
+    this.target = target;
+    this.status = status;
+    this.storeLoop = storeLoop;
+  }
+
+  /// Checks each report one period later, because a network file system can show an old listing.
+  void proceed(BackupProgress progress) {
+    BackupProgress earlier = reported;
+    long nowNanos = local.world().clock().nanos();
+    if (isBusy || (earlier != null && nowNanos - reportedAtNanos < target.options().idleNanos())) {
+      return;
+    }
+    reported = progress;
+    reportedAtNanos = nowNanos;
+    if (earlier != null && earlier.getHistoryId() == progress.getHistoryId() && isVoter()) {
+      isBusy = true;
+      storeLoop.attempt(FIND, () -> find(earlier), () -> isBusy = false);
+    }
+  }
+
+  /// A read replica need not reach the store.
+  private boolean isVoter() {
+    ClusterMember self = local.state().membership().member(local.memberId());
+    return self != null && !self.isLearner();
+  }
+
+  private void find(BackupProgress shipped) throws IOException {
+    boolean isFound = false;
+    try {
+      History history = new History(target.store(), target.keys(), local.clusterId(), shipped.getHistoryId());
+      ObjectName tail = history.tail();
+      isFound = tail != null && tail.index() >= shipped.getIndex();
+      if (!isFound) {
+        throw new IOException(
+            target.url() + " lacks the newest objects of " + history.name()
+                + ". Check the mount and --backup-url on this member and on the leader");
+      }
+    } finally {
+      status.storeChecked(isFound);
+    }
+  }
+}
