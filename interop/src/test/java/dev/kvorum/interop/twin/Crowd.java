@@ -54,16 +54,21 @@ final class Crowd {
     call("store");
   }
 
-  /// Returns when the fault and the load are over, and the clients have gone.
-  void pressDuring(Runnable fault) {
+  void openWatches() {
     long startNanos = System.nanoTime();
     call("open-watches");
+    duration = Duration.ofNanos(System.nanoTime() - startNanos);
+  }
+
+  /// After [#openWatches]. Returns when the fault and the load are over, and the clients have gone.
+  void pressDuring(Runnable fault) {
+    long startNanos = System.nanoTime();
     CompletableFuture<?> inflicted = CompletableFuture.runAsync(fault, Thread.ofPlatform().daemon()::start);
     Await.pause(HEAD_START.toNanos());
     requests = Tally.parse(call("press"));
     inflicted.join();
     watches = Tally.parse(call("end-watches"));
-    duration = Duration.ofNanos(System.nanoTime() - startNanos);
+    duration = duration.plusNanos(System.nanoTime() - startNanos);
     driver.close();
   }
 

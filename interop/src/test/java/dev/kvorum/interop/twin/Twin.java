@@ -126,7 +126,6 @@ final class Twin implements AutoCloseable {
         Await.pause(leasedNanos + LEASE_AGE.minus(CALM).toNanos() - System.nanoTime());
       }
       run(scenario.load(), after(CALM));
-      log("the fault begins");
       applications.forEach(application -> application.timeOutages(true));
       CompletableFuture<?> fault =
           CompletableFuture.runAsync(() -> inflict(leastDowntime), Thread.ofPlatform().daemon()::start);
@@ -143,9 +142,15 @@ final class Twin implements AutoCloseable {
     finish();
   }
 
-  /// Begins between two ticks. Otherwise the same request would race with the fault in each play.
+  /// Begins midway between two ticks, however long the crowd takes to open its watches. Otherwise the same request
+  /// would race with the fault in each play.
   private void inflict(CompletableFuture<Duration> leastDowntime) {
-    Await.pause(Load.TICK.toNanos() / 2);
+    long tickNanos = System.nanoTime();
+    if (crowd != null) {
+      crowd.openWatches();
+    }
+    Await.pause(Math.floorMod(tickNanos + Load.TICK.toNanos() / 2 - System.nanoTime(), Load.TICK.toNanos()));
+    log("the fault begins");
     if (crowd == null) {
       cluster.inflict(leastDowntime);
     } else {
