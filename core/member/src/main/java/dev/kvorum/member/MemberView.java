@@ -102,8 +102,7 @@ public final class MemberView {
 
   /// Whether the member runs as a read replica, and no leader that knows no read replicas has promoted it.
   public boolean isReadReplica() {
-    ClusterMember own = replica.state.membership().member(memberId());
-    return config.cluster().isReadReplica() && (own == null || own.isLearner());
+    return config.cluster().isReadReplica() && !replica.state.membership().isVoter(memberId());
   }
 
   public boolean isDamaged() {

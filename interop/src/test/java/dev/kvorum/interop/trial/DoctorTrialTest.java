@@ -55,10 +55,14 @@ class DoctorTrialTest {
   }
 
   private DoctorRun await(Node node, String code) {
+    return await(node, code, Duration.ofMinutes(2));
+  }
+
+  private DoctorRun await(Node node, String code, Duration limit) {
     List<DoctorRun> runs = new ArrayList<>();
     Await.until(
         "doctor finds " + code,
-        Duration.ofMinutes(3),
+        limit,
         () -> {
           Await.pause(runs.isEmpty() ? 0 : 1_000_000_000);
           runs.add(DoctorRun.of(directory, node.clientUrl(), ""));
@@ -223,7 +227,8 @@ class DoctorTrialTest {
       cluster.lead(unmounted);
       put(unmounted, 1, 1);
 
-      assertThat(await(unmounted, "backup-not-shared").follow("backup-not-shared")).contains("Snapshot saved");
+      DoctorRun run = await(unmounted, "backup-not-shared", Duration.ofMinutes(3)); // the check can take two
+      assertThat(run.follow("backup-not-shared")).contains("Snapshot saved");
       assertThat(unmounted.log()).content().contains("the store lacks this cluster's earlier backup");
     }
   }

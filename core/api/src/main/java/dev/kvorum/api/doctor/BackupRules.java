@@ -58,18 +58,22 @@ final class BackupRules {
     List<ExaminedMember> voters =
         cluster.answering().stream().filter(member -> !member.isLearner() && !keyIds(member).isEmpty()).toList();
     return voters.stream()
-        .filter(writer -> !unableToRead(writer, voters).isEmpty())
-        .min(Comparator.comparingInt(writer -> unableToRead(writer, voters).size()))
-        .map(
-            writer ->
-                new Finding(
-                    Problem.BACKUP_KEYS_DIFFER, false, 0,
-                    "The backup keys of " + ExaminedMember.labels(unableToRead(writer, voters))
-                        + " differ from those of " + writer.label()
-                        + ". The continuous backup stops while a member with the wrong keys leads.",
-                    "Overwrite no key yet. On each machine, the command shows whether its keys open the backup."
-                        + VARIABLES + " Then give every voter the right file, and restart the changed members.",
-                    Step.shell("etcdutl backup verify \"$ETCD_BACKUP_URL\" --key-file \"$ETCD_BACKUP_KEY_FILE\"")));
+        .map(writer -> new KeyMismatch(writer, unableToRead(writer, voters)))
+        .filter(mismatch -> !mismatch.readers().isEmpty())
+        .min(Comparator.comparingInt(mismatch -> mismatch.readers().size()))
+        .map(KeyMismatch::finding);
+  }
+
+  private record KeyMismatch(ExaminedMember writer, List<ExaminedMember> readers) {
+    Finding finding() {
+      return new Finding(
+          Problem.BACKUP_KEYS_DIFFER, false, 0,
+          "The backup keys of " + ExaminedMember.labels(readers) + " differ from those of " + writer.label()
+              + ". The continuous backup stops while a member with the wrong keys leads.",
+          "Overwrite no key yet. On each machine, the command shows whether its keys open the backup." + VARIABLES
+              + " Then give every voter the right file, and restart the changed members.",
+          Step.shell("etcdutl backup verify \"$ETCD_BACKUP_URL\" --key-file \"$ETCD_BACKUP_KEY_FILE\""));
+    }
   }
 
   private static List<ExaminedMember> unableToRead(ExaminedMember writer, List<ExaminedMember> voters) {

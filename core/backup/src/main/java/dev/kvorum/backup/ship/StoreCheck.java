@@ -4,7 +4,6 @@ import dev.kvorum.api.backuppb.BackupProgress;
 import dev.kvorum.backup.format.History;
 import dev.kvorum.backup.format.ObjectName;
 import dev.kvorum.member.MemberView;
-import dev.kvorum.state.membership.ClusterMember;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -38,16 +37,11 @@ final class StoreCheck {
     }
     reported = progress;
     reportedAtNanos = nowNanos;
-    if (earlier != null && earlier.getHistoryId() == progress.getHistoryId() && isVoter()) {
+    boolean isVoter = local.state().membership().isVoter(local.memberId()); // a read replica need not reach the store
+    if (isVoter && earlier != null && earlier.getHistoryId() == progress.getHistoryId()) {
       isBusy = true;
       storeLoop.attempt(FIND, () -> find(earlier), () -> isBusy = false);
     }
-  }
-
-  /// A read replica need not reach the store.
-  private boolean isVoter() {
-    ClusterMember self = local.state().membership().member(local.memberId());
-    return self != null && !self.isLearner();
   }
 
   private void find(BackupProgress shipped) throws IOException {

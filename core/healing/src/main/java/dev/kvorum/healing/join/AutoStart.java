@@ -21,7 +21,6 @@ import dev.kvorum.member.bootstrap.StartupException;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.HealingStep;
-import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -248,8 +247,8 @@ public final class AutoStart {
   private Startup.Result finish(Bootstrap boot, boolean needsCheck) throws IOException {
     try {
       hooks.opened(boot);
-      ClusterMember self = boot.machine().membership().view().member(boot.memberId());
-      MemberConfig actual = self != null && !self.isLearner() && roles.isDemoted() ? roles.config(false) : config;
+      boolean isVoter = boot.machine().membership().view().isVoter(boot.memberId());
+      MemberConfig actual = isVoter && roles.isDemoted() ? roles.config(false) : config;
       Startup.Check unchecked = boot.forced() ? Startup.Check.FORCED : Startup.Check.SETTLED;
       Startup.Check check = needsCheck ? check(OwnLog.of(boot, world.disk(), config), actual) : unchecked;
       directory.candidateId().clear(); // the ID must not outlive the WAL as that of a candidate

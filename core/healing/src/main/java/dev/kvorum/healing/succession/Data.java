@@ -103,10 +103,10 @@ sealed interface Data {
     /// A learner has no election timeout, and can remember a leader that is gone.
     private boolean hasLeader() {
       long leader = local.raft().lead();
-      ClusterMember own = local.state().membership().member(local.memberId());
+      boolean isVoter = local.state().membership().isVoter(local.memberId());
       PeerState peer = local.peers().of(leader);
       MemberStatus status = peer.link().isUp() ? peer.status() : null;
-      return leader != 0 && ((own != null && !own.isLearner()) || (status != null && status.getIsLeader()));
+      return leader != 0 && (isVoter || (status != null && status.getIsLeader()));
     }
 
     @Override

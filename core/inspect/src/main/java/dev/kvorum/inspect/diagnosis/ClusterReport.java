@@ -151,7 +151,7 @@ record ClusterReport(MemberView local, FactsSurvey.Result survey, boolean isRoot
             syncs.countAbove(MemberFacts.Syncs.STALLED_MILLIS), syncs.meanNanos(), told.getSyncSeconds()),
         new MemberFacts.Backup(
             told.getHasContinuousBackup(), told.getBackupAgeSeconds(), told.getBackupIntervalSeconds(),
-            told.getUnrestoredHistory(), told.getBackupKeyIdsList(), told.getLacksLeadersBackup()),
+            told.getUnrestoredHistory(), told.getBackupKeyIdsList(), told.getLacksLeadersObjects()),
         told.getCertificatesList().stream()
             .filter(certificate -> isRoot || certificate.getPurpose().equals(Certificate.SERVER))
             .map(this::decode)

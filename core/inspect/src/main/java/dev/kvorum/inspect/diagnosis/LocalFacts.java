@@ -199,7 +199,7 @@ final class LocalFacts {
       facts
           .setHasContinuousBackup(true)
           .addAllBackupKeyIds(backup.keyIds())
-          .setLacksLeadersBackup(backup.status().lacksLeadersObjects())
+          .setLacksLeadersObjects(backup.status().lacksLeadersObjects())
           .setUnrestoredHistory(backup.status().progress().getUnrestoredHistory())
           .setBackupAgeSeconds(seconds(backup.status().progress().getLagNanos()))
           .setBackupIntervalSeconds(seconds(backup.options().intervalNanos()));

@@ -28,6 +28,12 @@ public record MembershipView(
     return null;
   }
 
+  /// False for a learner, and for an unknown ID.
+  public boolean isVoter(long id) {
+    ClusterMember member = member(id);
+    return member != null && !member.isLearner();
+  }
+
   public boolean isRemoved(long id) {
     return removedIds.contains(id);
   }
