@@ -1,8 +1,11 @@
 package dev.kvorum.node;
 
 import dev.kvorum.member.Member;
+import dev.kvorum.member.metrics.Counter;
+import dev.kvorum.member.metrics.MetricFamily;
 import dev.kvorum.member.metrics.MetricsRegistry;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.Protection;
 
 /// What requests in flight hold of memory, as metrics. etcd has nothing like it; these names are ours.
 final class MemoryMetrics {
@@ -31,5 +34,10 @@ final class MemoryMetrics {
     registry
         .gauge("kvorum_large_reads_waiting", "Large ranges waiting for their turn.")
         .readFrom(member.kv()::largeReadsWaiting);
+    MetricFamily<Counter> actions =
+        registry.counters("kvorum_protection_actions_total", "How often each protection has acted.", "protection");
+    for (Protection protection : Protection.values()) {
+      actions.labels(protection.label()).readFrom(() -> memory.actions(protection));
+    }
   }
 }

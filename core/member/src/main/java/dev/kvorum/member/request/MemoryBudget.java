@@ -8,6 +8,7 @@ import dev.kvorum.member.request.MemoryPlan.Part;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ public final class MemoryBudget {
   private final AtomicLong refusals = new AtomicLong();
   private final AtomicLong shortages = new AtomicLong();
   private final AtomicLong closedConnections = new AtomicLong();
+  private final AtomicLongArray actions = new AtomicLongArray(Protection.values().length);
   private final Holdings waiters = new Holdings();
   private final Holdings streams = new Holdings();
   private final AtomicInteger members = new AtomicInteger();
@@ -115,6 +117,11 @@ public final class MemoryBudget {
   public void give(long bytes) {
     long left = used.addAndGet(-bytes);
     Invariant.check(left >= 0, "more memory is given back than was taken");
+  }
+
+  /// Whether more than half of the budget is in use. Until then, nothing waits or is refused for the budget's sake.
+  public boolean isUnderPressure() {
+    return used.get() > limitBytes() / 2;
   }
 
   /// Whether answers find room at all.
@@ -198,6 +205,16 @@ public final class MemoryBudget {
   /// How many connections of clients were closed because memory was short.
   public long closedConnections() {
     return closedConnections.get();
+  }
+
+  /// Counts one action of a protection.
+  public void count(Protection protection) {
+    actions.incrementAndGet(protection.ordinal());
+  }
+
+  /// How often a protection has acted in this process.
+  public long actions(Protection protection) {
+    return actions.get(protection.ordinal());
   }
 
   // ---- The plan ----
