@@ -103,7 +103,7 @@ public final class Member {
     this.kv =
         new KvService(
             world, config, own.proposals, readIndex, own.quota, state::view, admission, headers, jobs.compaction(),
-            own.times, memory, own.fairness, new QuotaCheck(own.quotas, admission, readIndex::await));
+            own.times, own.fairness, new QuotaCheck(own.quotas, admission, readIndex::await));
     this.leases =
         new LeaseService(
             world, config, context.links(), own.leaderCalls, state, own.applyLoop, own.raftLoop, own.proposals,

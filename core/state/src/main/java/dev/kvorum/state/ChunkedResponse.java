@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```java
 /// while (response.measure()) {}     // now size() is known
-/// while (response.hasNext()) { send(response.next(1 << 20)); }
+/// while (response.hasNext()) { send(response.next(1 << 20, size -> true)); }
 /// response.close();
 /// ```
 public final class ChunkedResponse implements AutoCloseable {
@@ -175,11 +176,13 @@ public final class ChunkedResponse implements AutoCloseable {
   }
 
   /// @param recordBytes about how much the records of a chunk take
-  public Encoded next(int recordBytes) throws CorruptionException {
+  /// @param hasRoom whether a chunk of that size may be kept
+  /// @return null if it may not. The next call reads it again
+  public @Nullable Encoded next(int recordBytes, IntPredicate hasRoom) throws CorruptionException {
     Part part = parts.element();
     Source source = part.source();
     if (source == null) {
-      return parts.remove().fields();
+      return hasRoom.test(part.fields().size()) ? parts.remove().fields() : null;
     }
     byte[][] records = source.scan.next(source.view(), recordBytes);
     Invariant.check(records.length > 0, "a scan has fewer bytes than it has measured");
@@ -188,6 +191,10 @@ public final class ChunkedResponse implements AutoCloseable {
       out.splice(part.field(), record);
     }
     Encoded chunk = out.finish();
+    if (!hasRoom.test(chunk.size())) {
+      source.scan.putBack();
+      return null;
+    }
     source.givenBytes += chunk.size();
     if (source.givenBytes >= part.size()) {
       parts.remove();

@@ -2,6 +2,7 @@ package dev.kvorum.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
@@ -47,7 +48,10 @@ class LateReadsTest {
       }
       ByteArrayOutputStream all = new ByteArrayOutputStream();
       while (response.hasNext()) {
-        all.write(response.next(1 + random.nextInt(200)).toByteArray());
+        Encoded chunk = response.next(1 + random.nextInt(200), size -> random.nextInt(4) > 0);
+        if (chunk != null) { // a chunk without room is read again
+          all.write(chunk.toByteArray());
+        }
       }
       assertThat(all.size()).isEqualTo(response.size());
       return Bytes.wrap(all.toByteArray()).toString();

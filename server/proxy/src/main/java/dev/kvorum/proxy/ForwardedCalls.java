@@ -6,12 +6,11 @@ import dev.kvorum.member.request.ClientId;
 import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.MemoryBudget;
-import dev.kvorum.member.request.MemoryShares;
+import dev.kvorum.member.request.RequestMemory;
 import dev.kvorum.node.call.CallListener;
 import dev.kvorum.node.call.RpcMetrics;
 import dev.kvorum.server.config.ProxyConfig;
 import dev.kvorum.server.front.GrpcCall;
-import dev.kvorum.server.net.Sender;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
@@ -25,7 +24,7 @@ import java.util.Map;
 /// Routes every method, including unknown ones, which the members may serve. The proxy handles only a few itself.
 final class ForwardedCalls {
   private final Members members;
-  private final MemoryShares shares;
+  private final RequestMemory requests;
   private final Map<String, Rewriting> rewritten;
   private final boolean ordersReads;
   private final CountedCalls counted;
@@ -35,7 +34,7 @@ final class ForwardedCalls {
   /// @param home the loop that owns the shared watches and leases
   ForwardedCalls(Members members, ProxyConfig config, EtcdMetrics metrics, MemoryBudget memory, EventExecutor home) {
     this.members = members;
-    this.shares = new Fairness(true, RealWorld.CLOCK, memory).memory();
+    this.requests = new RequestMemory(new Fairness(true, RealWorld.CLOCK, memory), Long.MAX_VALUE);
     this.hasNamespace = !config.namespace().isEmpty();
     this.rewritten = config.namespace().isEmpty() ? Map.of() : new Namespace(config.namespace()).methods();
     this.ordersReads = config.ordersReads();
@@ -55,8 +54,8 @@ final class ForwardedCalls {
   }
 
   CallListener start(GrpcCall call) {
-    if (Sender.mayHoldBack(call.method())) { // with a share, flow control holds a burst back
-      call.account().limitBy(shares.open(ClientId.of(Login.NOBODY, call.certificateName(), call.remoteAddress())));
+    if (call.method().startsWith("etcdserverpb.KV/")) { // other calls can stay open for as long as their client wants
+      call.account().mayWaitIn(requests, ClientId.of(Login.NOBODY, call.certificateName(), call.remoteAddress()));
     }
     ServerCallHandler<byte[], byte[]> handler =
         hasNamespace && call.method().startsWith("inspectpb.")

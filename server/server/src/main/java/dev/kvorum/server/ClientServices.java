@@ -27,7 +27,10 @@ import dev.kvorum.server.http.HttpFront;
 import dev.kvorum.server.http.HttpHandler;
 import dev.kvorum.server.http.HttpRoutes;
 import dev.kvorum.server.metrics.ProcessMetrics;
+import dev.kvorum.server.net.SpillFile;
 import io.netty.channel.ChannelPipeline;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -53,7 +56,16 @@ public final class ClientServices {
     HttpHandler all = config.monitoring().console() ? new ConsolePages(gateway, workers, api) : api;
     this.pagesAndGateway = httpFront(config, member.memory(), all);
     GrpcLimits limits = grpcLimits(config.limits(), node.calls().requestBytesMax());
-    this.front = new Front(node.calls()::start, limits, member.memory());
+    this.front = new Front(node.calls()::start, limits, member.memory(), spillFile(member));
+  }
+
+  /// The data directory is writable, is rarely in memory, and is where the operator expects the clients' data. An
+  /// embedded member may have none.
+  private static SpillFile spillFile(Member member) {
+    Path directory = member.config().dataDir();
+    return Files.isDirectory(directory)
+        ? new SpillFile(directory, member.memory(), member.config().raft().electionNanos())
+        : SpillFile.inTemporaryDirectory(member.memory());
   }
 
   /// Serves `pages` while there is no node.

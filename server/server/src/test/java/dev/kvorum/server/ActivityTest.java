@@ -75,14 +75,20 @@ class ActivityTest {
       server.addReader(Map.of());
       Channel reader = server.signIn("reader");
       Member member = server.server.member();
-      long half = member.memory().limitBytes() / 2;
-      member.memory().force(half);
-      assertThat(member.fairness().memory().open(new ClientId("127.0.0.1", "other")).tryAdd(100 * half)).isTrue();
+      // The request finds no room in the budget, and its client has its share of the room for waiting calls.
+      long waiting = member.memory().plan().connectionBytesMax() / 10 * 9;
+      ClientId other = new ClientId("127.0.0.1", "other");
+      assertThat(member.memory().tryOpenStream(other, waiting)).isTrue();
+      long held = member.memory().limitBytes() / 8 * 7 - 100_000;
+      member.memory().force(held);
 
       assertThatThrownBy(() -> server.put("large", "x".repeat(100_000))).hasMessageContaining("too many requests");
 
       TopResponse top = ActivityGrpc.newBlockingStub(server.root).top(TopRequest.getDefaultInstance());
       assertThat(top.getMethodsList()).map(ActivityTest::row).contains("KV/Put  r0 w1 e1");
+      assertThat(top.getProtectionsList())
+          .map(each -> each.getProtection() + " " + each.getCount())
+          .containsExactly("refusal 1");
       ClientDelay refused = top.getDelays(0);
       assertThat(refused.getClient() + " " + refused.getResource()).isEqualTo("127.0.0.1 memory");
       assertThat(refused.getConnection()).matches("127.0.0.1:\\d+");
@@ -98,7 +104,8 @@ class ActivityTest {
           .filteredOn(finding -> finding.getCode().equals("client-delayed"))
           .singleElement()
           .satisfies(finding -> assertThat(finding.getMessage()).contains("a client").doesNotContain("127.0.0.1"));
-      member.memory().give(half);
+      member.memory().give(held);
+      member.memory().closeStream(other, waiting);
     }
   }
 

@@ -25,6 +25,7 @@ import dev.kvorum.api.mvccpb.Event;
 import dev.kvorum.api.mvccpb.KeyValue;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.Protection;
 import dev.kvorum.testing.Await;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -58,6 +59,7 @@ class MemoryCeilingTest {
 
   /// Each value begins at another offset.
   private static final ByteString RANDOM_BYTES = randomBytes(VALUE_BYTES + 2 * KEYS);
+  private static final ByteString MEGABYTE = randomBytes(1_000_000);
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   @TempDir Path directory;
@@ -261,25 +263,22 @@ class MemoryCeilingTest {
   }
 
   @Test
-  void requestsThatDoNotFitTogetherAreRefusedWhileTheyAreRead() throws Exception {
-    long refusals = server.member().memory().refusals();
+  void requestsThatDoNotFitTogetherAreAllReadAndServed() throws Exception {
+    MemoryBudget memory = server.member().memory();
+    ManagedChannel shared = channel();
     List<UnfinishedPut> puts = new ArrayList<>();
-    for (int i = 0; i < 40; i++) {
-      puts.add(new UnfinishedPut(channel(), i)); // those of one connection would wait for each other
+    for (int i = 0; i < 60; i++) {
+      puts.add(new UnfinishedPut(i % 2 == 0 ? shared : channel(), i));
     }
-    Await.until("the memory is full", () -> server.member().memory().refusals() > refusals);
-    puts.forEach(put -> put.call.halfClose()); // one that stayed unfinished would lose its connection as stalled
-    int refused = 0;
+    Await.until("most are in the temporary file", () -> memory.actions(Protection.SPILL) >= 40);
+    assertThat(kv().put(PutRequest.newBuilder().setKey(key(0)).setValue(MEGABYTE).build()).hasHeader()).isTrue();
+    puts.forEach(put -> put.call.halfClose());
+
     for (UnfinishedPut put : puts) {
-      Status status = put.status.get(60, TimeUnit.SECONDS);
-      if (!status.isOk()) {
-        assertThat(status.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-        assertThat(status.getDescription()).isEqualTo("etcdserver: too many requests");
-        refused++;
-      }
+      assertThat(put.status.get(60, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.OK);
     }
-    assertThat(refused).as("puts refused").isBetween(1, 39);
-    assertThat(server.member().memory().refusals()).isPositive();
+    assertThat(kv().range(RangeRequest.newBuilder().setKey(key(59)).build()).getKvs(0).getValue()).isEqualTo(MEGABYTE);
+    assertThat(memory.refusals()).isZero();
   }
 
   @Test
@@ -432,7 +431,7 @@ class MemoryCeilingTest {
           new Metadata());
       call.request(2);
       call.sendMessage(
-          PutRequest.newBuilder().setKey(key(i)).setValue(ByteString.copyFrom(new byte[1_000_000])).build());
+          PutRequest.newBuilder().setKey(key(i)).setValue(MEGABYTE).build());
     }
   }
 }

@@ -136,12 +136,15 @@ record Shape(String wrapper, List<Field> fields) {
       text(Pb.ClientDelay.CLIENT, "client"), text(Pb.ClientDelay.RESOURCE, "resource"),
       one(Pb.ClientDelay.TOTAL, "total", DELAY_COUNTS), text(Pb.ClientDelay.CONNECTION, "connection"),
       one(Pb.ClientDelay.OF_CONNECTION, "of_connection", DELAY_COUNTS));
+  private static final Shape PROTECTION_ACTIONS = of(
+      text(Pb.ProtectionActions.PROTECTION, "protection"), signed(Pb.ProtectionActions.COUNT, "count"));
   /// Without `missing_member_ids`, which is a packed list.
   static final Shape TOP = of(
       HEADER_FIELD, signed(Pb.TopResponse.WINDOW_MILLIS, "window_millis"), one(Pb.TopResponse.TOTAL, "total", TRAFFIC),
       many(Pb.TopResponse.PREFIXES, "prefixes", TRAFFIC), many(Pb.TopResponse.CLIENTS, "clients", NAMED_TRAFFIC),
       many(Pb.TopResponse.METHODS, "methods", NAMED_TRAFFIC), many(Pb.TopResponse.SLOWEST, "slowest", SLOW_REQUEST),
-      many(Pb.TopResponse.DELAYS, "delays", CLIENT_DELAY));
+      many(Pb.TopResponse.DELAYS, "delays", CLIENT_DELAY),
+      many(Pb.TopResponse.PROTECTIONS, "protections", PROTECTION_ACTIONS));
 
   private static Shape of(Field... fields) {
     return new Shape("", List.of(fields));

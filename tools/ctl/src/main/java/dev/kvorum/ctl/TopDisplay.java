@@ -71,6 +71,14 @@ final class TopDisplay {
     for (long id : answer.numbers(Pb.TopResponse.MISSING_MEMBER_IDS)) {
       lines.add("Member " + Long.toHexString(id) + " has not answered or runs etcd, so its requests are missing.");
     }
+    List<String> actions = new ArrayList<>();
+    for (Message each : answer.messages(Pb.TopResponse.PROTECTIONS)) {
+      String name = InspectionText.safe(each.text(Pb.ProtectionActions.PROTECTION));
+      actions.add(name + " " + each.number(Pb.ProtectionActions.COUNT));
+    }
+    if (!actions.isEmpty()) {
+      lines.add("Protections since the start: " + String.join(", ", actions));
+    }
     return lines;
   }
 

@@ -8,6 +8,7 @@ import dev.kvorum.cli.Output;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Figures that a new, healthy member does not produce.
@@ -63,6 +64,21 @@ class InspectionOutputTest {
                   0           -        3  memory  (all others)
             """)
         .endsWith(" delayed 300 ms for log\n");
+  }
+
+  @Test
+  void topNamesTheProtectionsThatHaveActed() throws IOException {
+    ProtoWriter answer = new ProtoWriter(256);
+    for (String name : List.of("request_wait", "spill")) {
+      int actions = answer.open(Pb.TopResponse.PROTECTIONS);
+      answer.text(Pb.ProtectionActions.PROTECTION, name);
+      answer.number(Pb.ProtectionActions.COUNT, name.length());
+      answer.close(actions);
+    }
+    Display display = new Display(Display.Format.SIMPLE, false, new Output(OutputStream.nullOutputStream()));
+
+    assertThat(new TopDisplay(new Message(answer.toByteArray()), display).text())
+        .contains("out\nProtections since the start: request_wait 12, spill 5\n");
   }
 
   @Test

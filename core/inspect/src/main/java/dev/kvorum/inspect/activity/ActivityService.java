@@ -1,6 +1,7 @@
 package dev.kvorum.inspect.activity;
 
 import dev.kvorum.api.Encoded;
+import dev.kvorum.api.inspectpb.ProtectionActions;
 import dev.kvorum.api.inspectpb.TopRequest;
 import dev.kvorum.api.inspectpb.TopResponse;
 import dev.kvorum.env.World;
@@ -9,7 +10,11 @@ import dev.kvorum.member.MemberView;
 import dev.kvorum.member.peer.PeerMethod;
 import dev.kvorum.member.peer.Survey;
 import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Protection;
 import dev.kvorum.member.request.Reply;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /// Serves `inspectpb.Activity`. Thread-safe.
@@ -27,7 +32,24 @@ public final class ActivityService {
     this.recorder =
         new ActivityRecorder(
             world.clock(), world.loops().workers(), local.memberId(), local.storage()::pendingAppendNanos);
-    local.answer(ACTIVITY, (request, reply) -> recorder.summarize(request.getSeconds(), reply));
+    local.answer(ACTIVITY, this::summarize);
+  }
+
+  private void summarize(TopRequest request, Reply<TopResponse> reply) {
+    Map<String, Long> actions = new TreeMap<>();
+    for (Protection protection : Protection.values()) {
+      actions.put(protection.label(), inspection.local().memory().actions(protection));
+    }
+    recorder.summarize(
+        request.getSeconds(),
+        Reply.of(top -> reply.complete(top.toBuilder().addAllProtections(rows(actions)).build()), reply::refuse));
+  }
+
+  private static List<ProtectionActions> rows(Map<String, Long> actions) {
+    return actions.entrySet().stream()
+        .filter(each -> each.getValue() > 0)
+        .map(each -> ProtectionActions.newBuilder().setProtection(each.getKey()).setCount(each.getValue()).build())
+        .toList();
   }
 
   public ActivityRecorder recorder() {
@@ -54,14 +76,17 @@ public final class ActivityService {
 
   private TopResponse merge(Survey<TopResponse> answers, ToLongFunction<Counts> measure, int limit) {
     ActivitySummary all = new ActivitySummary();
+    Map<String, Long> actions = new TreeMap<>();
     long windowMillis = 1;
     for (TopResponse answer : answers.values().values()) {
       all.addAll(answer);
+      answer.getProtectionsList().forEach(each -> actions.merge(each.getProtection(), each.getCount(), Long::sum));
       windowMillis = Math.max(windowMillis, answer.getWindowMillis());
     }
     return all.message(measure, limit)
         .setHeader(inspection.header())
         .setWindowMillis(windowMillis)
+        .addAllProtections(rows(actions))
         .addAllMissingMemberIds(answers.failures().keySet())
         .build();
   }

@@ -1,7 +1,7 @@
 package dev.kvorum.member.kv;
 
 import dev.kvorum.api.EtcdException;
-import dev.kvorum.member.read.LargeReads;
+import dev.kvorum.member.read.AnswerMemory;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KeyScan;
 import dev.kvorum.state.keys.KvTxn;
@@ -27,10 +27,13 @@ record AnswerSize(KvView view, long heldKeysMax) {
     return new AnswerSize(view, Long.MAX_VALUE).of(request);
   }
 
+  /// What a response in chunks holds until its end; 0 if that is little, and each chunk can be charged by itself.
+  ///
   /// A write reads its short ranges on the apply loop.
   static long inChunks(KvView view, Request request) throws IOException {
     boolean writes = request instanceof Request.DeleteRange || request instanceof Request.Txn txn && !txn.readOnly();
-    return new AnswerSize(view, writes ? KvTxn.SHORT_RANGE_ENTRIES_MAX : 1).of(request) + LargeReads.SLOT_BYTES;
+    long bytes = new AnswerSize(view, writes ? KvTxn.SHORT_RANGE_ENTRIES_MAX : 1).of(request);
+    return bytes <= AnswerMemory.SMALL_BYTES ? 0 : bytes + AnswerMemory.CHUNKS_BYTES;
   }
 
   /// Whether a request that changes something may be answered with key values at all.

@@ -14,7 +14,9 @@ import dev.kvorum.state.request.Request;
 import java.io.IOException;
 
 /// Proposes a put, a deletion or a transaction, and answers it. Any thread.
-record KeyWrites(Proposals proposals, Admission admission, ViewReader reader, FairWorkers workers, Headers headers) {
+record KeyWrites(
+    Proposals proposals, Admission admission, ViewReader reader, FairWorkers workers, LargeAnswers largeAnswers,
+    Headers headers) {
   /// For the estimate of the long reads in a response.
   private static final long LATE_READ_NANOS = 2_000 * ViewReader.KEY_NANOS;
 
@@ -63,7 +65,7 @@ record KeyWrites(Proposals proposals, Admission admission, ViewReader reader, Fa
       return;
     }
     ChunkedResponse response = new ChunkedResponse(begun, headers.responder(), null);
-    new LargeAnswer(response, workers.forSteps(caller), reply, why -> Reply.APPLIED, () -> {}).start();
+    largeAnswers.send(response, caller, reply, why -> Reply.APPLIED);
   }
 
   private void completeAndAnswer(ApplyOutcome outcome, Reply<Encoded> reply) {

@@ -11,12 +11,10 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.quota.QuotaCheck;
 import dev.kvorum.member.read.AnswerMemory;
 import dev.kvorum.member.read.FairWorkers;
-import dev.kvorum.member.read.LargeReads;
 import dev.kvorum.member.read.ReadIndex;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.Headers;
-import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.PacedAnswer;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.request.RequestTrace;
@@ -45,7 +43,7 @@ public final class KvService {
   private final World world;
   private final FairWorkers workers;
   private final RequestTimes times;
-  private final LargeReads largeReads;
+  private final LargeAnswers largeAnswers;
   private final AnswerMemory answers;
   private final ViewReader reader;
   private final RangeReads ranges;
@@ -62,7 +60,6 @@ public final class KvService {
       Headers headers,
       CompactionJob compaction,
       RequestTimes times,
-      MemoryBudget memory,
       Fairness fairness,
       QuotaCheck prefixQuotas) {
     this.config = config;
@@ -76,11 +73,11 @@ public final class KvService {
     this.world = world;
     this.workers = new FairWorkers(fairness, world.loops(), config.batches().waitingRequests());
     this.times = times;
-    this.largeReads = new LargeReads(memory, fairness);
-    this.answers = new AnswerMemory(memory, fairness, config.batches().waitingRequests());
+    this.answers = new AnswerMemory(fairness);
+    this.largeAnswers = new LargeAnswers(workers, answers);
     this.reader = new ViewReader(views, admission, workers, answers, config.batches().inlineKeys());
-    this.ranges = new RangeReads(reader, workers, answers, largeReads, headers, times);
-    this.writes = new KeyWrites(proposals, admission, reader, workers, headers);
+    this.ranges = new RangeReads(reader, answers, largeAnswers, headers, times);
+    this.writes = new KeyWrites(proposals, admission, reader, workers, largeAnswers, headers);
   }
 
   public void range(Request.Range request, Caller caller, Reply<Encoded> reply) {
@@ -108,12 +105,12 @@ public final class KvService {
 
   /// Large ranges being answered in pieces; for metrics.
   public int largeReadsRunning() {
-    return largeReads.running();
+    return largeAnswers.runningCount();
   }
 
-  /// Large ranges that wait for their turn; for metrics.
+  /// Large ranges that wait for memory; for metrics.
   public int largeReadsWaiting() {
-    return largeReads.waiting();
+    return largeAnswers.waitingCount();
   }
 
   public void rangeStream(Request.Range request, Caller caller, StreamReply<Encoded> reply) {
@@ -125,14 +122,9 @@ public final class KvService {
     int bytesMax = config.requests().bytesMax();
     Supplier<KvView> seen = () -> reader.judged(request, caller);
     PacedAnswer.Workers steps = workers.forSteps(caller);
-    Runnable start =
-        () -> new RangeStreamer(request, seen, headers, bytesMax, world.failpoints(), steps, times, reply).start();
+    ChunkMemory chunks = new ChunkMemory(answers, caller, false);
     Runnable serve =
-        () -> {
-          if (answers.tryCharge(caller, RangeStreamer.heldBytes(config), start, reply::refuse)) {
-            start.run();
-          }
-        };
+        new RangeStreamer(request, seen, headers, bytesMax, world.failpoints(), steps, times, chunks, reply)::start;
     if (request.serializable()) {
       serve.run();
     } else {

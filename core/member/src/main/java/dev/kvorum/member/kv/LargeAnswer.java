@@ -14,13 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends a [ChunkedResponse] on the workers, at the pace of the client.
 final class LargeAnswer {
-  /// The size of one chunk, and of the transport's buffers.
-  private static final int CHUNK_BYTES = 1 << 20;
-
   /// The maximum message size of Go's gRPC, less the framing.
   private static final int MESSAGE_BYTES_MAX = Integer.MAX_VALUE - 16;
 
   private final ChunkedResponse response;
+  private final ChunkMemory chunks;
   private final Reply<Encoded> reply;
   private final UnaryOperator<EtcdException> statusOf;
   private final Runnable ended;
@@ -30,9 +28,10 @@ final class LargeAnswer {
   /// @param statusOf gives the client's error for a failure
   /// @param ended runs last, in any case
   LargeAnswer(
-      ChunkedResponse response, PacedAnswer.Workers workers, Reply<Encoded> reply,
+      ChunkedResponse response, ChunkMemory chunks, PacedAnswer.Workers workers, Reply<Encoded> reply,
       UnaryOperator<EtcdException> statusOf, Runnable ended) {
     this.response = response;
+    this.chunks = chunks;
     this.reply = reply;
     this.statusOf = statusOf;
     this.ended = ended;
@@ -49,7 +48,7 @@ final class LargeAnswer {
         measure();
       } else if (stream.isCancelled()) {
         end();
-      } else if (stream.isReady()) {
+      } else if (chunks.mayRead() && stream.isReady()) {
         deliver(stream);
       }
     } catch (EtcdException refusal) {
@@ -61,7 +60,7 @@ final class LargeAnswer {
 
   private boolean isDue() {
     StreamReply<Encoded> out = stream;
-    return out == null || out.isReady() || out.isCancelled();
+    return out == null || out.isReady() && !chunks.isWaiting() || out.isCancelled();
   }
 
   private void measure() throws IOException {
@@ -79,7 +78,11 @@ final class LargeAnswer {
   }
 
   private void deliver(StreamReply<Encoded> out) throws IOException {
-    out.next(response.next(CHUNK_BYTES));
+    Encoded chunk = response.next(chunks.nextChunkBytes(), size -> chunks.tryCharge(size, pace::proceed));
+    if (chunk == null) {
+      return;
+    }
+    out.next(chunk);
     if (!response.hasNext()) {
       out.complete();
       end();

@@ -4,10 +4,7 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.apply.RequestTimes;
 import dev.kvorum.member.read.AnswerMemory;
-import dev.kvorum.member.read.FairWorkers;
-import dev.kvorum.member.read.LargeReads;
 import dev.kvorum.member.request.Caller;
-import dev.kvorum.member.request.FairSlots;
 import dev.kvorum.member.request.Headers;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.state.ApplyOutcome.Result.Incomplete;
@@ -25,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Serves a Range, or a transaction that only reads, from the newest view. A response that is too large for memory is
 /// sent in chunks ([LargeAnswer]). Any other needs room in the [AnswerMemory]. Any thread.
 record RangeReads(
-    ViewReader reader, FairWorkers workers, AnswerMemory answers, LargeReads largeReads, Headers headers,
-    RequestTimes times) {
+    ViewReader reader, AnswerMemory answers, LargeAnswers largeAnswers, Headers headers, RequestTimes times) {
   /// A range with more keys is chunked without first trying to read it whole.
   private static final long KEYS_WHOLE_MAX = 16_384;
 
@@ -44,8 +40,7 @@ record RangeReads(
     } else if (keys <= KEYS_WHOLE_MAX || !inPieces(request, reply)) {
       reader.onWorker(view, keys, caller, reply, seen -> read(seen, request, caller, reply));
     } else {
-      view.close();
-      readInPieces(request, keys, caller, reply);
+      reader.here(view, reply, seen -> readInPieces(seen, request, caller, reply));
     }
   }
 
@@ -56,14 +51,14 @@ record RangeReads(
         reply.complete(answer);
       }
     } else if (inPieces(request, reply)) {
-      readInPieces(request, KEYS_WHOLE_MAX, caller, reply);
+      readInPieces(view, request, caller, reply);
     } else {
       reader.chargeAnswerThen(
           request,
           caller,
           reply,
           seen -> reply.complete(Objects.requireNonNull(RangeResponses.encode(seen, request, headers, Long.MAX_VALUE))),
-          seen -> send(KvReader.beginRange(seen, request), request, caller, reply, () -> {}));
+          seen -> send(KvReader.beginRange(seen, request), request, caller, reply));
     }
   }
 
@@ -83,20 +78,9 @@ record RangeReads(
     return reply.takesPieces(false) && KeyScan.suits(request.options());
   }
 
-  private void readInPieces(Request.Range request, long keys, Caller caller, Reply<Encoded> reply) {
+  private void readInPieces(KvView view, Request.Range request, Caller caller, Reply<Encoded> reply) {
     caller.lifetime().refundAnswer(); // the response may have grown during a wait
-    FairSlots.Job read =
-        freeSlot -> {
-          KvView view = reader.newest(request, caller, reply);
-          if (view == null) {
-            freeSlot.run();
-            return;
-          }
-          try (view) {
-            send(KvReader.beginRange(view, request), request, caller, reply, freeSlot);
-          }
-        };
-    largeReads.submit(caller, keys * ViewReader.KEY_NANOS, read, reply::refuse);
+    send(KvReader.beginRange(view, request), request, caller, reply);
   }
 
   /// Serves a transaction that only reads.
@@ -106,11 +90,11 @@ record RangeReads(
         caller,
         reply,
         view -> reply.complete(ResponseCodec.encode(KvReader.txn(view, request, times::used), headers.responder())),
-        view -> send(KvReader.beginTxn(view, request, times::used), request, caller, reply, () -> {}));
+        view -> send(KvReader.beginTxn(view, request, times::used), request, caller, reply));
   }
 
-  private void send(Incomplete begun, Request request, Caller caller, Reply<Encoded> reply, Runnable ended) {
+  private void send(Incomplete begun, Request request, Caller caller, Reply<Encoded> reply) {
     ChunkedResponse response = new ChunkedResponse(begun, headers.responder(), () -> reader.judged(request, caller));
-    new LargeAnswer(response, workers.forSteps(caller), reply, UnaryOperator.identity(), ended).start();
+    largeAnswers.send(response, caller, reply, UnaryOperator.identity());
   }
 }

@@ -10,7 +10,6 @@ import dev.kvorum.env.Failpoint;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.member.apply.DiskFailure;
 import dev.kvorum.member.apply.RequestTimes;
-import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.Headers;
 import dev.kvorum.member.request.PacedAnswer;
 import dev.kvorum.member.request.StreamReply;
@@ -40,6 +39,7 @@ final class RangeStreamer {
   private final int targetBytes;
   private final Failpoints failpoints;
   private final RequestTimes times;
+  private final ChunkMemory chunks;
   private final StreamReply<Encoded> reply;
   private final PacedAnswer pace;
   private Bytes from;
@@ -55,6 +55,7 @@ final class RangeStreamer {
       Failpoints failpoints,
       PacedAnswer.Workers workers,
       RequestTimes times,
+      ChunkMemory chunks,
       StreamReply<Encoded> reply) {
     this.request = request;
     this.views = views;
@@ -62,15 +63,15 @@ final class RangeStreamer {
     this.targetBytes = targetBytes;
     this.failpoints = failpoints;
     this.times = times;
+    this.chunks = chunks;
     this.reply = reply;
-    this.pace = new PacedAnswer(workers, this::sendOn, reply::isReady, this::refuse);
+    this.pace = new PacedAnswer(workers, this::sendOn, this::isDue, this::refuse);
     this.from = request.key();
     this.revision = request.revision();
   }
 
-  /// The memory of one stream: a chunk as records, the same chunk encoded, and the unsent output.
-  static long heldBytes(MemberConfig config) {
-    return 3L * config.requests().bytesMax();
+  private boolean isDue() {
+    return !chunks.isWaiting() && reply.isReady();
   }
 
   void start() {
@@ -85,7 +86,7 @@ final class RangeStreamer {
 
   private void sendOn() {
     try (KvView view = views.get()) {
-      while (!pace.hasEnded() && (delivered == 0 || reply.isReady()) && !reply.isCancelled()) {
+      while (!pace.hasEnded() && chunks.mayRead() && (delivered == 0 || reply.isReady()) && !reply.isCancelled()) {
         sendChunk(view);
       }
     } catch (EtcdException refusal) {
@@ -111,6 +112,9 @@ final class RangeStreamer {
     }
     boolean last = request.countOnly() || !result.more() || keys == left;
     Encoded chunk = encode(result, last);
+    if (!chunks.tryCharge(chunk.size(), pace::proceed)) {
+      return;
+    }
     delivered += result.kvs().length;
     if (last) {
       if (result.more() && !request.countOnly()) {

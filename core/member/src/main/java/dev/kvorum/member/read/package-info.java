@@ -1,4 +1,4 @@
-/// What a read waits for: the [ReadIndex], the memory of its response ([AnswerMemory], [LargeReads]) and a worker.
+/// What a read waits for: the [ReadIndex], the memory of its response ([AnswerMemory]) and a worker.
 @NullMarked
 package dev.kvorum.member.read;
 

@@ -16,6 +16,7 @@ public final class FairSlots {
   private final SerialTasks serial = new SerialTasks();
 
   private final FairGate<Slot> gate;
+  private final Holdings running = new Holdings();
 
   /// Runs on any thread, and must not block.
   @FunctionalInterface
@@ -41,12 +42,14 @@ public final class FairSlots {
         return;
       }
       long begunNanos = fairness.clock().nanos();
+      running.add(client, 1);
       job.begin(() -> serial.execute(() -> end(begunNanos)));
       release();
     }
 
     private void end(long begunNanos) {
       Invariant.check(isInside(), "a job ends twice");
+      running.add(client, -1);
       gate.leave(this);
       gate.charge(this, fairness.clock().nanos() - begunNanos);
       gate.admit(any -> true, Slot::begin);
@@ -77,6 +80,10 @@ public final class FairSlots {
     if (gate.tryEnter(slot)) {
       slot.begin();
     } else {
+      // A client behind its own jobs waits as in any thread pool. The users of the memory gates count for themselves.
+      if (resource != Resource.MEMORY && running.total() > running.ofClient(slot.client)) {
+        fairness.budget().count(Protection.THREAD_WAIT);
+      }
       gate.await(slot);
       gate.admit(any -> true, Slot::begin); // the capacity may have grown
     }

@@ -14,6 +14,7 @@ public final class Fairness {
   private final boolean isEnabled;
   private final Clock clock;
   private final Delays delays = new Delays();
+  private final MemoryBudget budget;
   private final MemoryShares memory;
   private final List<FairGate<?>> gates = new CopyOnWriteArrayList<>();
   private final List<WaitQueue<?>> queues = new CopyOnWriteArrayList<>();
@@ -21,7 +22,8 @@ public final class Fairness {
   public Fairness(boolean isEnabled, Clock clock, MemoryBudget budget) {
     this.isEnabled = isEnabled;
     this.clock = clock;
-    this.memory = new MemoryShares(isEnabled, budget, clock, delays);
+    this.budget = budget;
+    this.memory = new MemoryShares(budget);
   }
 
   public boolean isEnabled() {
@@ -56,6 +58,10 @@ public final class Fairness {
 
   public Delays delays() {
     return delays;
+  }
+
+  public MemoryBudget budget() {
+    return budget;
   }
 
   public MemoryShares memory() {

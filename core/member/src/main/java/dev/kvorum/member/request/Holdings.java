@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// How much of something each client and each connection holds. Any thread.
-final class Holdings {
+public final class Holdings {
   private static final int CONNECTION_FACTOR = 4;
   private static final int CLIENT_FACTOR = 8;
 
@@ -17,12 +17,12 @@ final class Holdings {
   /// Whether a connection may take more of something that cannot be waited for. Each holder is limited to a multiple of
   /// what is still free (the dynamic threshold of Choudhury and Hahne, 1998). So one connection can take four fifths,
   /// several busy ones take equal parts, and something is always left for a connection that holds nothing.
-  static boolean isWithinShare(long ofClient, long ofConnection, long free) {
+  public static boolean isWithinShare(long ofClient, long ofConnection, long free) {
     return ofConnection <= CONNECTION_FACTOR * free && ofClient <= CLIENT_FACTOR * free;
   }
 
   /// @param amount negative to give back
-  void add(ClientId client, long amount) {
+  public void add(ClientId client, long amount) {
     if (amount != 0) {
       total.addAndGet(amount);
       clients.merge(client.name(), amount, Holdings::sumOrNone);
@@ -34,15 +34,15 @@ final class Holdings {
     return a + b == 0 ? null : a + b;
   }
 
-  long total() {
+  public long total() {
     return total.get();
   }
 
-  long ofClient(ClientId client) {
+  public long ofClient(ClientId client) {
     return clients.getOrDefault(client.name(), 0L);
   }
 
-  long ofConnection(ClientId client) {
+  public long ofConnection(ClientId client) {
     return connections.getOrDefault(client, 0L);
   }
 }

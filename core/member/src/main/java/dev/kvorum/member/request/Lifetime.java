@@ -82,28 +82,50 @@ public final class Lifetime {
   }
 
   /// From now on, the charge also counts for a client.
-  ///
-  /// @return false if the client has its share already
-  public boolean limitBy(MemoryShares.Share ofClient) {
+  public void countFor(MemoryShares.Share ofClient) {
     share = ofClient;
-    return chargedBytes.get() == 0 || ofClient.tryAdd(chargedBytes.get());
+    ofClient.add(chargedBytes.get());
   }
 
+  /// Whether `bytes` more may be charged without a wait. That is so up to half of the budget, or up to seven eighths
+  /// for a quiet connection.
+  public boolean hasRoomFor(long bytes) {
+    if (budget == null) {
+      return true;
+    }
+    long used = budget.usedBytes() + bytes;
+    long limit = budget.limitBytes();
+    MemoryShares.Share own = share;
+    return used <= limit / 2 || used <= limit / 8 * 7 && own != null && own.isQuietWith(bytes);
+  }
+
+  /// Charges bytes that have found room. For a holder.
+  public void charge(long bytes) {
+    Objects.requireNonNull(budget).force(bytes);
+    record(bytes);
+    chargedBytes.addAndGet(bytes);
+  }
+
+  private void record(long bytes) {
+    MemoryShares.Share own = share;
+    if (own != null) {
+      own.add(bytes);
+    }
+  }
+
+  /// Charges bytes that cannot wait.
+  ///
   /// @param isLarge whether it must leave room for small requests
-  /// @return false if the budget or the client's share has no room, or if the charge has been released
+  /// @return false if the budget has no room, or if the charge has been released
   public boolean tryCharge(long bytes, boolean isLarge) {
     if (budget == null) {
       return true;
     }
-    MemoryShares.Share own = share;
     try {
       if (holders.getAndIncrement() == 0 || !(isLarge ? budget.tryTakeForLargeRequest(bytes) : budget.tryTake(bytes))) {
         return false;
       }
-      if (own != null && !own.tryAdd(bytes)) {
-        budget.give(bytes);
-        return false;
-      }
+      record(bytes);
       chargedBytes.addAndGet(bytes);
       return true;
     } finally {
@@ -123,16 +145,21 @@ public final class Lifetime {
   public void chargeAnswer(long bytes, Runnable whenRefunded) {
     hold();
     Objects.requireNonNull(budget).force(bytes);
-    MemoryShares.Share own = share;
-    if (own != null) {
-      own.add(bytes);
-    }
+    record(bytes);
     refund(answer.getAndSet(new Answer(bytes, whenRefunded)));
     release();
   }
 
   public void refundAnswer() {
     refund(answer.getAndSet(null));
+  }
+
+  /// Takes the charge for the response out of this lifetime.
+  ///
+  /// @return refunds it; run it once
+  public Runnable detachAnswer() {
+    Answer detached = answer.getAndSet(null);
+    return () -> refund(detached);
   }
 
   private void refund(@Nullable Answer old) {
@@ -150,12 +177,6 @@ public final class Lifetime {
     if (budget != null) {
       budget.give(bytes);
     }
-  }
-
-  /// Whether the call's connection is known to hold at most `bytesMax`.
-  public boolean isQuiet(long bytesMax) {
-    MemoryShares.Share own = share;
-    return own != null && own.isQuiet(bytesMax);
   }
 
   public long answerBytes() {

@@ -10,15 +10,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The memory that clients' requests and responses may take together, in bytes. Code that is about to hold
-/// some takes it here first, and gives it back afterwards. A response waits for room. A new request for which
-/// even the wait does not fit is refused, so that load ends in `too many requests` and never in an out-of-memory error.
+/// The memory that clients' requests and responses may take together, in bytes. Code that is about to hold some takes
+/// it here first, and gives it back afterwards. Any thread.
 ///
-/// Small requests may fill the whole budget, and large requests fifteen sixteenths. [#force] is for what must not be
-/// refused and has its own bound. Any thread.
+/// Half of it is free for all. Beyond that, requests and responses wait at a [MemoryGate], unless their connection
+/// holds little ([MemoryShares]). What cannot wait may fill the budget, or fifteen sixteenths if it is large, and is
+/// then refused. [#force] is for what has its own bound.
 ///
 /// The budget also publishes the current [MemoryPlan]. All members of a process share one budget, and each has an equal
 /// share of the plan's other parts.
@@ -35,7 +34,6 @@ public final class MemoryBudget {
   private final AtomicLong connectionBytes = new AtomicLong();
   private final AtomicLong refusals = new AtomicLong();
   private final AtomicLong shortages = new AtomicLong();
-  private final AtomicLong closedConnections = new AtomicLong();
   private final AtomicLongArray actions = new AtomicLongArray(Protection.values().length);
   private final Holdings waiters = new Holdings();
   private final Holdings streams = new Holdings();
@@ -82,21 +80,22 @@ public final class MemoryBudget {
       return true;
     }
     used.addAndGet(-bytes);
-    refusals.incrementAndGet();
+    countRefusal();
     if (bytes <= ceiling) {
       shortages.incrementAndGet();
     }
     return false;
   }
 
-  /// Counts a response that even an empty budget has no room for.
+  /// Counts a request or response that even an empty budget has no room for.
   public void countRefusal() {
     refusals.incrementAndGet();
+    count(Protection.REFUSAL);
   }
 
-  /// Counts a request that was refused because its client holds its share of the budget.
+  /// Counts a request or response that was refused because others hold the room.
   public void countShortage() {
-    refusals.incrementAndGet();
+    countRefusal();
     shortages.incrementAndGet();
   }
 
@@ -136,17 +135,8 @@ public final class MemoryBudget {
     countWaiter(Caller.LOCAL.remote(), change);
   }
 
-  private void countWaiter(String remote, int change) {
+  void countWaiter(String remote, int change) {
     waiters.add(new ClientId(remote, remote), change);
-  }
-
-  /// Waits for memory at `slots`, and counts the wait. See [FairSlots#submit].
-  public void await(
-      FairSlots slots, Caller caller, long size, long estimateNanos, FairSlots.Job job,
-      Consumer<EtcdException> refuse) {
-    countWaiter(caller.remote(), 1);
-    Reply<Runnable> turn = Reply.after(() -> countWaiter(caller.remote(), -1), Reply.of(job::begin, refuse));
-    slots.submit(caller, size, estimateNanos, turn::complete, turn::refuse);
   }
 
   public boolean hasWaiters() {
@@ -174,14 +164,13 @@ public final class MemoryBudget {
     plan.updateAndGet(current -> current.withConnections(connectionBytes.get()));
   }
 
-  /// Counts a call that lasts as long as its client wants. It counts like a connection, so that idle streams and busy
+  /// Counts a call that waits for its client or for its turn. It counts like a connection, so that such calls and busy
   /// requests do not displace each other.
   ///
   /// @return false if there is no room, or if the client has its share
   public boolean tryOpenStream(ClientId client, long bytes) {
     long free = plan().connectionBytesMax() / 16 * 15 - connectionBytes.get();
     if (free < bytes || !Holdings.isWithinShare(streams.ofClient(client), streams.ofConnection(client), free)) {
-      refusals.incrementAndGet();
       return false;
     }
     streams.add(client, bytes);
@@ -199,12 +188,12 @@ public final class MemoryBudget {
   }
 
   public void countClosedConnections(int count) {
-    closedConnections.addAndGet(count);
+    actions.addAndGet(Protection.DISCONNECT.ordinal(), count);
   }
 
   /// How many connections of clients were closed because memory was short.
   public long closedConnections() {
-    return closedConnections.get();
+    return actions(Protection.DISCONNECT);
   }
 
   /// Counts one action of a protection.

@@ -7,10 +7,12 @@ import java.util.Locale;
 /// There are two signals of pressure: the bytes that are held, and a client that waits behind another client's work.
 /// Without either, no protection acts.
 public enum Protection {
-  /// A request waits for memory in a temporary file.
-  REQUEST_SPILL,
+  /// A request waits for memory before it is decoded.
+  REQUEST_WAIT,
   /// A read waits for memory for its response.
   RESPONSE_WAIT,
+  /// A request, or output that a client has not read yet, moves to the temporary file.
+  SPILL,
   /// Events wait in the history, because there is no memory for them.
   WATCH_WAIT,
   /// A long read or a password hash waits for a thread behind the work of another client.
@@ -26,7 +28,7 @@ public enum Protection {
   /// A client's connection is closed for lack of memory.
   DISCONNECT;
 
-  /// The stable name in metrics and in the inspection API, such as `request_spill`.
+  /// The stable name in metrics and in the inspection API, such as `request_wait`.
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }

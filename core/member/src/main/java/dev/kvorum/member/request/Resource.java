@@ -10,7 +10,7 @@ public enum Resource {
   APPLY,
   /// The threads that run long reads.
   WORKERS,
-  /// The buffers of ranges that are sent in chunks.
+  /// Nothing waits for it. Its label remains in the metrics.
   LARGE_READS,
   /// The threads that hash passwords.
   PASSWORDS,

@@ -6,6 +6,8 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.LiveMember;
+import dev.kvorum.member.read.AnswerMemory;
+import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.PacedAnswer;
 import dev.kvorum.member.request.Reply;
@@ -78,7 +80,8 @@ class LargeAnswerTest {
       try (KvView view = live.member.view()) {
         var begun = KvReader.beginRange(view, Request.Range.of(Bytes.utf8("a"), Bytes.utf8("z")));
         ChunkedResponse response = new ChunkedResponse(begun, new ResponseCodec.Responder(1, 2, 3), null);
-        new LargeAnswer(response, workers, new Client(), why -> Reply.APPLIED, () -> ends++).start();
+        ChunkMemory chunks = new ChunkMemory(new AnswerMemory(live.member.fairness()), Caller.LOCAL, false);
+        new LargeAnswer(response, chunks, workers, new Client(), why -> Reply.APPLIED, () -> ends++).start();
       }
     }
 

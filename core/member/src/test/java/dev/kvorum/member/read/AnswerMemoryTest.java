@@ -25,7 +25,7 @@ class AnswerMemoryTest {
 
   private final MemoryBudget memory = new MemoryBudget(LIMIT);
   private final Fairness fairness = new Fairness(true, new SteppedClock(0), memory);
-  private final AnswerMemory answers = new AnswerMemory(memory, fairness, 100_000);
+  private final AnswerMemory answers = new AnswerMemory(fairness);
 
   /// The reads whose responses are being sent.
   private final Queue<Caller> sending = new ArrayDeque<>();
@@ -34,7 +34,7 @@ class AnswerMemoryTest {
 
   private Caller open(String remote) {
     Caller caller = new Caller(null, null, remote, Runnable::run).with(new Lifetime(memory, 1));
-    assertThat(caller.lifetime().limitBy(fairness.memory().open(caller.client()))).isTrue();
+    caller.lifetime().countFor(fairness.memory().open(caller.client()));
     assertThat(caller.lifetime().tryCharge(CALL, false)).isTrue();
     return caller.as(new Login("user of " + remote, 0)); // memory is shared before the login
   }

@@ -1,8 +1,8 @@
 package dev.kvorum.member.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
-import dev.kvorum.member.SteppedClock;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,64 +12,55 @@ class MemorySharesTest {
   private static final long CALL = 4_096;
 
   private final MemoryBudget budget = new MemoryBudget(LIMIT);
-  private final List<MemoryShares.Share> open = new ArrayList<>();
-  private MemoryShares shares = new Fairness(true, new SteppedClock(0), budget).memory();
+  private final MemoryShares shares = new MemoryShares(budget);
+  private final List<Lifetime> open = new ArrayList<>();
+  private long callBytes = CALL;
 
-  /// @return the bytes that the calls have got before the first refusal
+  /// @return the bytes that the calls have got before the first one has to wait
   private long fill(String client, String connection) {
     long before = budget.usedBytes();
-    while (budget.tryTake(CALL)) {
-      open.add(shares.open(new ClientId(client, connection)));
-      if (!open.getLast().tryAdd(CALL)) {
-        budget.give(CALL);
-        break;
+    while (true) {
+      Lifetime call = new Lifetime(budget, 1);
+      call.countFor(shares.open(new ClientId(client, connection)));
+      if (!call.hasRoomFor(callBytes)) {
+        return budget.usedBytes() - before;
       }
+      call.charge(callBytes);
+      open.add(call);
     }
-    return budget.usedBytes() - before;
   }
 
   @Test
-  void aLoneConnectionGetsMostOfTheBudgetAndLeavesRoomForOthers() {
-    assertThat(fill("noisy", "1")).isBetween(LIMIT * 84 / 100, LIMIT * 86 / 100);
-    assertThat(fill("noisy", "2")).isGreaterThan(LIMIT / 20);
-    assertThat(fill("quiet", "1")).isGreaterThan(LIMIT / 20);
+  void aLoneConnectionGetsHalfOfTheBudgetAndLeavesRoomForQuietOnes() {
+    assertThat(fill("noisy", "1")).isEqualTo(LIMIT / 2);
+    assertThat(fill("quiet", "1")).isCloseTo(LIMIT / 10, within(CALL));
   }
 
   @Test
-  void aClientCannotFillTheBudgetWithMoreConnections() {
+  void largeCallsOfManyConnectionsLeaveRoomForSmallOnes() {
+    callBytes = LIMIT / 16;
     for (int i = 0; i < 50; i++) {
       fill("noisy", "connection " + i);
     }
 
-    assertThat(fill("quiet", "1")).isGreaterThan(LIMIT / 20);
+    callBytes = CALL;
+    assertThat(fill("quiet", "1")).isGreaterThan(LIMIT / 32);
   }
 
   @Test
-  void aRequestThatHasHadToWaitIsNotRefusedForThoseBehindIt() {
-    MemoryShares.Share first = shares.open(new ClientId("noisy", "1"));
-    first.beginWait();
-    fill("noisy", "1");
-    budget.force(CALL);
-    assertThat(first.tryAdd(CALL)).isFalse();
+  void quietClientsTogetherLeaveAnEighth() {
+    for (int i = 0; i < 50; i++) {
+      fill("client " + i, "1");
+    }
 
-    first.endWait();
-
-    assertThat(first.tryAdd(CALL)).isTrue();
+    assertThat(budget.usedBytes()).isEqualTo(LIMIT / 8 * 7);
   }
 
   @Test
   void closedCallsCountNoLonger() {
     long first = fill("noisy", "1");
-    open.forEach(share -> share.remove(CALL));
-    budget.give(first);
+    open.forEach(Lifetime::release);
 
     assertThat(fill("noisy", "1")).isEqualTo(first);
-  }
-
-  @Test
-  void withoutFairAdmissionOneConnectionCanTakeAll() {
-    shares = new Fairness(false, new SteppedClock(0), budget).memory();
-
-    assertThat(fill("noisy", "1")).isEqualTo(LIMIT);
   }
 }

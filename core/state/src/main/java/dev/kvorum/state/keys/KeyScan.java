@@ -34,6 +34,9 @@ public final class KeyScan implements RecordScan {
   private boolean more;
   private boolean measured;
   private long given;
+  /// [#from] and [#given] before the last [#next].
+  private byte @Nullable [] fromBefore;
+  private long givenBefore;
 
   /// Whether a range of these options is in key order, as the index has it.
   public static boolean suits(RangeOptions options) {
@@ -129,11 +132,12 @@ public final class KeyScan implements RecordScan {
   @Override
   public byte[][] next(KvView view, int pieceBytes) throws CorruptionException {
     Invariant.check(measured && isKnownTo(view), "a scan reads what it has measured, where it is known");
+    fromBefore = from;
+    givenBefore = given;
     if (given == records) {
       return new byte[0][];
     }
     KvState state = view.state();
-    byte[] begin = from;
     long left = records - given;
     int keys = (int) Math.clamp((double) pieceBytes * records / Math.max(1, bytes), 1, Math.min(left, 1 << 20));
     while (true) {
@@ -144,9 +148,15 @@ public final class KeyScan implements RecordScan {
         given += kvs.length;
         return kvs;
       }
-      from = begin;
+      from = fromBefore;
       keys /= 2;
     }
+  }
+
+  @Override
+  public void putBack() {
+    from = fromBefore;
+    given = givenBefore;
   }
 
   private Matches collect(KvState state, int keys) {

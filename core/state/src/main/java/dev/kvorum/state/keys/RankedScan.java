@@ -16,6 +16,7 @@ final class RankedScan implements RecordScan {
   private long count;
   private long bytes;
   private int given;
+  private int givenBefore;
 
   /// Without an order, etcd cuts at the limit before it sorts, which [Ranking] does not.
   static boolean suits(RangeOptions options) {
@@ -69,6 +70,7 @@ final class RankedScan implements RecordScan {
   @Override
   public byte[][] next(KvView view, int pieceBytes) throws CorruptionException {
     int from = given;
+    givenBefore = from;
     for (long sum = 0; given < lengths.length && sum < pieceBytes; given++) {
       sum += lengths[given];
     }
@@ -79,5 +81,10 @@ final class RankedScan implements RecordScan {
       new RecordFetch(view.state()).records(mains, subs, records.length, records, Long.MAX_VALUE);
     }
     return records;
+  }
+
+  @Override
+  public void putBack() {
+    given = givenBefore;
   }
 }

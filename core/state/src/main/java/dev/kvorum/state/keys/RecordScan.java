@@ -39,4 +39,7 @@ public sealed interface RecordScan permits KeyScan, RankedScan {
 
   /// The next records, of about `pieceBytes` together; none at the end.
   byte[][] next(KvView view, int pieceBytes) throws CorruptionException;
+
+  /// Undoes the last [#next].
+  void putBack();
 }

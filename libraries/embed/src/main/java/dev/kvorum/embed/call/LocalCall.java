@@ -126,7 +126,7 @@ final class LocalCall implements Call {
       deliver(current, requests.remove());
     }
     isDelivering = false;
-    if (current != null && !status.isDone() && isHalfClosePending && requests.isEmpty()) {
+    if (current != null && !status.isDone() && isHalfClosePending && requests.isEmpty() && !account().isWaiting()) {
       isHalfClosePending = false;
       current.onHalfClose();
     }
@@ -138,7 +138,16 @@ final class LocalCall implements Call {
     if (request.length > bytesMax) {
       EtcdException tooLarge = EtcdException.receivedTooLarge(request.length, bytesMax);
       close(tooLarge.code(), tooLarge.text());
-    } else if (account().requestGrewTo(request.length)) {
+    } else if (!account().requestGrewTo(request.length)) {
+      return;
+    } else if (account().isWaiting()) { // the request stays in the application's memory
+      Runnable goOn =
+          () -> {
+            current.onMessage(request);
+            deliver();
+          };
+      account().awaitRoom(request.length, endpoint, goOn, why -> close(why.code(), why.text()));
+    } else {
       current.onMessage(request);
     }
   }

@@ -1,11 +1,15 @@
 package dev.kvorum.node.call;
 
+import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.read.AnswerMemory;
 import dev.kvorum.member.request.ClientId;
 import dev.kvorum.member.request.Lifetime;
 import dev.kvorum.member.request.MemoryBudget;
-import dev.kvorum.member.request.MemoryShares;
+import dev.kvorum.member.request.Protection;
+import dev.kvorum.member.request.RequestMemory;
 import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One call's share of the memory budget, from the moment its headers are read until its last byte has left.
@@ -13,16 +17,18 @@ import org.jspecify.annotations.Nullable;
 /// A request is charged while it arrives, at twice its size: as it was decoded, and as the log entry that it becomes.
 /// The fixed charge of every call covers a small request.
 ///
+/// If a single request finds no room, its call *waits*. The transport reads the request to its end all the same, keeps
+/// it outside the budget, and then calls [#awaitRoom]. Meanwhile the call counts as a connection, as streams do.
+///
 /// Owned by the call's loop. The member knows the account as a [Lifetime].
 public final class CallAccount {
   /// The fixed charge: stream, headers, a small request and a small response.
   public static final long CALL_BYTES = 2_560;
+  /// What the fixed charge covers in a call that counts as a connection. So a stream does not end for a short request
+  /// while the budget is full, and a short request or response waits without a file.
+  public static final int KEPT_BYTES = 1024;
 
   private static final long SMALL_MESSAGE_BYTES = 256;
-
-  /// A stream handles its requests one at a time, and must not end for a short one while the budget is full.
-  private static final long STREAM_MESSAGE_BYTES = 1024;
-
   private static final long LARGE_MESSAGE_BYTES = 16 * 1024;
   private static final int REQUEST_COPIES = 2;
 
@@ -31,13 +37,15 @@ public final class CallAccount {
   private final long fixedBytes;
 
   /// Null until the call's client is known.
-  private MemoryShares.@Nullable Share share;
+  private @Nullable RequestMemory queue;
+  private ClientId client = ClientId.MEMBER;
+  /// Lets the next request out of the queue. Null unless this one has come through it.
+  private @Nullable Runnable leaveQueue;
 
-  /// Null unless the call is counted as a stream.
-  private @Nullable ClientId streamClient;
-
+  private boolean countsAsConnection;
+  private boolean isWaitForbidden;
+  private boolean isWaiting;
   private boolean isClosed;
-
   private long chargedForRequest;
   private long waitedNanos;
   private boolean exhausted;
@@ -60,46 +68,114 @@ public final class CallAccount {
     return lifetime;
   }
 
-  /// Moves the fixed charge of a new call out of the budget: see [MemoryBudget#tryOpenStream].
-  void countAsStream(ClientId client) {
-    lifetime.refund(lifetime.chargedBytes());
-    exhausted = !budget.tryOpenStream(client, fixedBytes);
-    streamClient = exhausted ? null : client;
+  /// Makes a new call one that lasts as long as its client wants: see [MemoryBudget#tryOpenStream].
+  void countAsStream(ClientId owner) {
+    client = owner;
+    exhausted = !tryCountAsConnection();
+    if (exhausted) {
+      budget.countRefusal();
+    }
   }
 
-  /// From now on, the call is also limited by its client's share of the budget.
-  public void limitBy(MemoryShares.Share ofClient) {
-    share = ofClient;
-    exhausted |= !lifetime.limitBy(ofClient);
+  private boolean tryCountAsConnection() {
+    if (!countsAsConnection && budget.tryOpenStream(client, fixedBytes)) {
+      countsAsConnection = true;
+      lifetime.refund(exhausted ? 0 : fixedBytes);
+    }
+    return countsAsConnection;
   }
 
-  /// Whether a charge has failed because the client had its share, although the budget had room.
-  boolean isOverShare() {
-    return share != null && share.isExceeded();
+  /// Lets the only request of a new call wait in `requests` if it finds no room. A second call does nothing.
+  public void mayWaitIn(RequestMemory requests, ClientId owner) {
+    if (queue == null && !isWaitForbidden) {
+      queue = requests;
+      client = owner;
+      lifetime.countFor(requests.shares().open(owner));
+      if (exhausted || !lifetime.hasRoomFor(0)) {
+        beginWait();
+      }
+    }
   }
 
-  /// Whether the transport may hold a large request back, for fair admission.
-  public boolean mayWait() {
-    return share != null && share.isEnforced();
+  /// From now on, a request without room is refused. For a transport that cannot keep it elsewhere.
+  public void forbidWait() {
+    isWaitForbidden = true;
   }
 
+  private boolean mayWait() {
+    return queue != null && !isWaitForbidden;
+  }
+
+  /// Makes the call wait, if it may, although its request has found room so far.
   public void beginWait() {
-    Objects.requireNonNull(share).beginWait();
+    if (!mayWait() || isWaiting || isClosed) {
+      return;
+    }
+    if (tryCountAsConnection()) {
+      exhausted = false;
+      isWaiting = true;
+      budget.count(Protection.REQUEST_WAIT);
+    } else {
+      refuse();
+    }
   }
 
-  /// Ends the wait with a refusal.
-  public void refuseWaiting() {
-    Objects.requireNonNull(share).refuseWaiting();
+  public boolean isWaiting() {
+    return isWaiting;
+  }
+
+  /// Refuses a request that has no room to wait in.
+  public void refuse() {
+    if (queue != null) {
+      queue.countRefusal();
+    }
     exhaust();
   }
 
-  public void endWait() {
-    waitedNanos = Objects.requireNonNull(share).endWait();
+  /// The waiting request is complete. Runs one of the two actions on `loop`, unless the call is closed first.
+  ///
+  /// @param then runs with `requestBytes` charged
+  public void awaitRoom(long requestBytes, Executor loop, Runnable then, Consumer<EtcdException> refuse) {
+    RequestMemory requests = Objects.requireNonNull(queue);
+    long begunNanos = requests.clock().nanos();
+    long due = Math.max(0, costOfRequest(requestBytes) - chargedForRequest);
+    Consumer<Runnable> enter =
+        leave -> {
+          if (isClosed) {
+            leave.run();
+            return;
+          }
+          budget.closeStream(client, fixedBytes);
+          countsAsConnection = false;
+          isWaiting = false;
+          isWaitForbidden = true;
+          leaveQueue = leave;
+          chargedForRequest += due;
+          waitedNanos = requests.clock().nanos() - begunNanos;
+          then.run();
+        };
+    requests.await(
+        client,
+        lifetime,
+        fixedBytes + due,
+        leave -> loop.execute(() -> enter.accept(leave)),
+        why -> loop.execute(() -> refuseUnlessClosed(why, refuse)));
   }
 
-  /// For how long the request was held back.
+  private void refuseUnlessClosed(EtcdException why, Consumer<EtcdException> refuse) {
+    if (!isClosed) {
+      refuse.accept(why);
+    }
+  }
+
+  /// For how long the complete request has waited.
   long waitedNanos() {
     return waitedNanos;
+  }
+
+  /// Whether the request was refused for lack of room to wait in.
+  boolean isOverShare() {
+    return exhausted && mayWait();
   }
 
   /// Sets the action for when the budget has no room for a request. It runs at once if there was no room for the call.
@@ -110,12 +186,8 @@ public final class CallAccount {
     }
   }
 
-  /// The next request starts to arrive, so the previous one has been handled.
+  /// The transport holds nothing of the current request any more. It may be the start of the next one.
   public void nextRequest() {
-    refundRequest();
-  }
-
-  private void refundRequest() {
     if (chargedForRequest > 0) {
       lifetime.refund(chargedForRequest);
       chargedForRequest = 0;
@@ -127,25 +199,31 @@ public final class CallAccount {
     return chargedForRequest / REQUEST_COPIES;
   }
 
-  /// The current request has grown to `bytes`, on the wire or decompressed.
+  private static long costOfRequest(long bytes) {
+    return bytes <= SMALL_MESSAGE_BYTES ? 0 : REQUEST_COPIES * bytes;
+  }
+
+  /// The current request has grown to `bytes`, on the wire or decompressed. It is charged, unless the call waits.
   ///
-  /// @return false if the budget is exhausted; the transport then discards the request
+  /// @return false if the request is refused; the transport then discards it
   public boolean requestGrewTo(long bytes) {
-    long due = REQUEST_COPIES * bytes - chargedForRequest;
-    if (exhausted || bytes <= (streamClient == null ? SMALL_MESSAGE_BYTES : STREAM_MESSAGE_BYTES) || due <= 0) {
+    long due = costOfRequest(bytes) - chargedForRequest;
+    if (exhausted || due <= 0 || countsAsConnection && bytes <= KEPT_BYTES) {
       return !exhausted;
     }
-    if (!isClosed && lifetime.tryCharge(due, bytes > LARGE_MESSAGE_BYTES)) {
+    if (mayWait() && costOfRequest(bytes) < budget.limitBytes() && (isWaiting || !lifetime.hasRoomFor(due))) {
+      beginWait();
+    } else if (!isClosed && lifetime.tryCharge(due, bytes > LARGE_MESSAGE_BYTES)) {
       chargedForRequest += due;
-      return true;
+    } else {
+      exhaust();
     }
-    exhaust();
-    return false;
+    return !exhausted;
   }
 
   private void exhaust() {
     exhausted = true;
-    refundRequest(); // the call closes only after this read, and the other calls of the read need the room now
+    nextRequest(); // the call closes only after this read, and the other calls of the read need the room now
     if (onExhausted != null) {
       onExhausted.run();
     }
@@ -160,6 +238,34 @@ public final class CallAccount {
         || lifetime.tryCharge(lifetime.costOfAnswer(bytes), true);
   }
 
+  /// Whether [#outputSpilled] could free anything.
+  public boolean holdsBudget() {
+    return lifetime.chargedBytes() + lifetime.answerBytes() > 0;
+  }
+
+  /// All but [#KEPT_BYTES] of the unsent output has left the memory.
+  public void outputSpilled() {
+    lifetime.refundAnswer();
+    awaitsClient();
+  }
+
+  /// The response has begun, and the rest depends on the client's pace. So the call frees what others may wait for.
+  void awaitsClient() {
+    boolean needsRequest = !lifetime.hasEnded() && requestBytes() > KEPT_BYTES;
+    if (queue != null && !isClosed && !exhausted && !needsRequest && tryCountAsConnection()) {
+      nextRequest();
+      leaveQueue();
+    }
+  }
+
+  private void leaveQueue() {
+    Runnable leave = leaveQueue;
+    leaveQueue = null;
+    if (leave != null) {
+      leave.run();
+    }
+  }
+
   /// Releases the call's charge. It returns to the budget when no part of the member holds the request any more.
   public void close() {
     if (isClosed) {
@@ -167,12 +273,13 @@ public final class CallAccount {
     }
     isClosed = true;
     chargedForRequest = 0;
-    if (share != null) {
-      share.endWait();
+    if (countsAsConnection) {
+      budget.closeStream(client, fixedBytes);
     }
-    if (streamClient != null) {
-      budget.closeStream(streamClient, fixedBytes);
+    if (isWaiting) {
+      lifetime.end();
     }
     lifetime.release();
+    leaveQueue();
   }
 }

@@ -1,6 +1,6 @@
 package dev.kvorum.node.call;
 
-import dev.kvorum.member.request.MemoryShares;
+import dev.kvorum.member.request.RequestMemory;
 import java.util.function.BooleanSupplier;
 
 /// What the calls of one member share.
@@ -16,6 +16,6 @@ record CallServices(
     OpenStreams streams,
     RunningCalls running,
     RequestStats stats,
-    MemoryShares memoryShares,
+    RequestMemory requests,
     int requestBytesMax,
     long stallNanos) {}

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The response of a unary call, sent in chunks as fast as the client reads. A client that stops reading is given up,
-/// because other requests wait for the memory that its response holds.
+/// because its response keeps pages of the database from being reused.
 ///
 /// The methods of [StreamReply] are called by the producer, and all others on the call's loop.
 final class ChunkedReply implements StreamReply<Encoded> {
@@ -49,6 +49,7 @@ final class ChunkedReply implements StreamReply<Encoded> {
     }
     if (lastChunk == null) {
       call.startMessage(size);
+      call.account().awaitsClient();
       stalls.start();
     }
     lastChunk = chunk;

@@ -9,8 +9,10 @@ import dev.kvorum.inspect.activity.ActivityRecorder;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.RpcTable;
 import dev.kvorum.member.metrics.MetricsRegistry;
+import dev.kvorum.member.request.ClientId;
+import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.MemoryBudget;
-import dev.kvorum.member.request.MemoryShares;
+import dev.kvorum.member.request.RequestMemory;
 import dev.kvorum.member.rpc.Rpc;
 import dev.kvorum.node.call.RpcMethod.Type;
 import java.nio.charset.StandardCharsets;
@@ -67,7 +69,8 @@ public final class RpcDispatcher implements CallHandler {
     this.services =
         new CallServices(
             member::expectsLeader, member::isPlainLearner, metrics, tracer, new OpenStreams(limits.sendAway()),
-            new RunningCalls(), new RequestStats(clock, limits.slowNanos(), recorder), member.fairness().memory(),
+            new RunningCalls(), new RequestStats(clock, limits.slowNanos(), recorder),
+            new RequestMemory(member.fairness(), member.config().requestTimeoutNanos()),
             limits.maxRequestBytes() + REQUEST_OVERHEAD_BYTES, limits.stallNanos());
     this.memory = member.memory();
     HealthService health = new HealthService();
@@ -159,8 +162,12 @@ public final class RpcDispatcher implements CallHandler {
     return memory;
   }
 
-  public MemoryShares memoryShares() {
-    return services.memoryShares();
+  /// Lets the only request of a call wait for memory, if the transport reads it before [#start].
+  public void letWait(Call call, RpcMethod method) {
+    ClientId client = ClientId.of(Login.NOBODY, call.certificateName(), call.remoteAddress());
+    if (!method.isLongLived()) {
+      call.account().mayWaitIn(services.requests(), method.memoryClient(client));
+    }
   }
 
   public RunningCalls running() {

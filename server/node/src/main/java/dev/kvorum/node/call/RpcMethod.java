@@ -1,5 +1,7 @@
 package dev.kvorum.node.call;
 
+import dev.kvorum.member.request.ClientId;
+
 /// The name and type of a method.
 ///
 /// @param fullName `package.Service/Method`
@@ -39,6 +41,11 @@ public record RpcMethod(String fullName, Type type, boolean isInspection) {
         || fullName.startsWith("etcdserverpb.Maintenance/")
         || fullName.startsWith("etcdserverpb.Cluster/")
         || isHealth();
+  }
+
+  /// In whose name a call holds memory. Vital calls have their own, so the client's other calls cannot delay them.
+  ClientId memoryClient(ClientId client) {
+    return isVital() ? new ClientId(client.name() + "\0vital", client.connection()) : client;
   }
 
   /// Whether a call can wait for any time without doing anything.

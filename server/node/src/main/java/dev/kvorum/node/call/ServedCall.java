@@ -63,10 +63,12 @@ abstract class ServedCall<Q> implements CallListener {
     if (endpoint.method().hasResponseStream()) {
       count();
     }
+    ClientId client = endpoint.method().memoryClient(caller.client()); // the user is not known yet
     if (endpoint.method().isLongLived()) {
-      call.account().countAsStream(memoryClient());
+      call.account().countAsStream(client);
+    } else {
+      call.account().mayWaitIn(services.requests(), client);
     }
-    call.account().limitBy(services.memoryShares().open(memoryClient()));
     call.account().onExhausted(this::rejectForMemory);
     try {
       if (!ended) {
@@ -76,12 +78,6 @@ abstract class ServedCall<Q> implements CallListener {
       fail(e);
     }
     return this;
-  }
-
-  /// The user is not known yet. Vital calls have their own share, so the client's other calls cannot displace them.
-  private ClientId memoryClient() {
-    ClientId client = caller.client();
-    return endpoint.method().isVital() ? new ClientId(client.name() + "\0vital", client.connection()) : client;
   }
 
   /// Asks for the first request. This method and the next two end the call by throwing an [EtcdException].

@@ -62,6 +62,7 @@ final class ServerStreamCall<Q> extends SingleRequestCall<Q> implements StreamRe
     }
     if (!responding) {
       responding = true;
+      call.account().awaitsClient();
       services.streams().responseStarted(this);
     }
     call.send(response);

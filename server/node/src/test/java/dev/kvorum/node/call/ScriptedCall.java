@@ -9,6 +9,7 @@ import dev.kvorum.member.SteppedClock;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.RequestMemory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -44,7 +45,7 @@ final class ScriptedCall implements Call, CallLoop {
         hasLeader, () -> false, new RpcMetrics(new EtcdMetrics(), false, STILL::nanos), CallTracer.NONE,
         new OpenStreams(sendAway), new RunningCalls(),
         new RequestStats(STILL, 1, new ActivityRecorder(STILL, Runnable::run, 1, () -> 0)),
-        new Fairness(true, STILL, new MemoryBudget(1)).memory(), 100, 1);
+        new RequestMemory(new Fairness(true, STILL, new MemoryBudget(1)), Long.MAX_VALUE), 100, 1);
   }
 
   static Endpoint<byte[]> endpoint(RpcMethod.Type type, CallServices services) {

@@ -7,6 +7,7 @@ import dev.kvorum.server.http2.Http2Connection;
 import dev.kvorum.server.http2.Http2Options;
 import dev.kvorum.server.http2.StreamHandler;
 import dev.kvorum.server.net.ClientMemory;
+import dev.kvorum.server.net.SpillFile;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
 import java.util.function.Function;
@@ -21,10 +22,14 @@ public final class Front {
   /// @param calls starts each gRPC call, as [dev.kvorum.node.call.CallHandler#start] does
   /// @param memory the budget to which connections and calls are charged
   public Front(Function<GrpcCall, CallListener> calls, GrpcLimits limits, MemoryBudget memory) {
+    this(calls, limits, memory, SpillFile.inTemporaryDirectory(memory));
+  }
+
+  public Front(Function<GrpcCall, CallListener> calls, GrpcLimits limits, MemoryBudget memory, SpillFile spillFile) {
     this.calls = calls;
     this.messageBytesMax = limits.messageBytesMax();
     this.options = limits.toHttp2Options(memory);
-    this.connections = new ClientMemory(memory);
+    this.connections = new ClientMemory(memory, spillFile);
   }
 
   /// Serves gRPC and plain HTTP. On HTTP/2, one connection may carry both.

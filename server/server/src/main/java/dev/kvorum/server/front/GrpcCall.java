@@ -9,6 +9,7 @@ import dev.kvorum.server.http2.HeaderFields;
 import dev.kvorum.server.http2.Http2Stream;
 import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.net.Drainable;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http2.Http2Error;
 import org.jspecify.annotations.Nullable;
 
@@ -162,12 +163,12 @@ public final class GrpcCall implements Call {
     return demand > 0 && !hasEnded();
   }
 
-  void expect(long requestBytes, int missingBytes) {
-    stream.expect(requestBytes, missingBytes);
+  void expect(long requestBytes) {
+    stream.expect(requestBytes);
   }
 
-  void holdBack() {
-    stream.holdBack();
+  Channel channel() {
+    return client.channel();
   }
 
   void countMessage() {

@@ -6,7 +6,7 @@ import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.node.call.CallAccount;
 import dev.kvorum.node.call.CallListener;
 import dev.kvorum.server.http2.StreamListener;
-import dev.kvorum.server.net.Sender;
+import dev.kvorum.server.net.SpilledRequest;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -14,25 +14,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Turns the events of a stream into those of its call. An exception of the handler ends only that call.
-final class GrpcReceiver implements StreamListener, Sender.Request {
+final class GrpcReceiver implements StreamListener {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcReceiver.class);
 
   private final GrpcCall call;
   private final MessageReader messages;
-  private final Sender sender;
   /// Null if the handler failed to start the call.
   private @Nullable CallListener listener;
 
   private boolean hasReceivedMessage;
-  /// Null unless the request needs one.
-  private Sender.@Nullable Permit permit;
 
-  private boolean isHeldBack;
-
-  GrpcReceiver(GrpcCall call, MessageReader messages, Sender sender) {
+  /// @param gzip whether the client has announced that it compresses with gzip
+  GrpcReceiver(GrpcCall call, int messageBytesMax, boolean gzip) {
     this.call = call;
-    this.messages = messages;
-    this.sender = sender;
+    this.messages = new MessageReader(call.account(), this::newSpilled, messageBytesMax, gzip);
+  }
+
+  private SpilledRequest newSpilled() {
+    return new SpilledRequest(call.channel(), this::refuse);
   }
 
   void start(Function<GrpcCall, CallListener> handler) {
@@ -52,10 +51,7 @@ final class GrpcReceiver implements StreamListener, Sender.Request {
       while (listener != null && call.wantsMessage() && data.isReadable()) {
         byte[] message = messages.read(data);
         if (message != null) {
-          hasReceivedMessage = true;
-          received(message.length);
-          call.countMessage();
-          listener.onMessage(message);
+          deliver(listener, message);
         }
       }
     } catch (RuntimeException e) {
@@ -64,59 +60,58 @@ final class GrpcReceiver implements StreamListener, Sender.Request {
     if (call.hasEnded()) {
       data.skipBytes(data.readableBytes());
     } else {
-      if (askForRoom(messages.announcedBytes()) instanceof Sender.Permit asked && asked.isWaiting()) {
-        isHeldBack = true;
-        call.account().beginWait();
+      call.expect(messages.announcedBytes());
+    }
+  }
+
+  private void deliver(CallListener to, byte[] message) {
+    hasReceivedMessage = true;
+    call.countMessage();
+    to.onMessage(message);
+  }
+
+  private void deliverWaiting(CallListener to, byte[] complete) {
+    try {
+      if (!call.hasEnded()) {
+        deliver(to, messages.finish(complete));
+        onEndOfData();
       }
-      expectRest();
+    } catch (RuntimeException e) {
+      fail(e);
     }
   }
 
-  /// @return null if the request needs no permit, or has asked before
-  private Sender.@Nullable Permit askForRoom(long bytes) {
-    if (permit != null || !Sender.needsPermit(call.method(), bytes) || !call.account().mayWait()) {
-      return null;
-    }
-    permit = sender.ask(this, bytes);
-    return permit;
-  }
-
-  private void received(int bytes) {
-    askForRoom(bytes);
-    if (permit != null) {
-      permit.received();
-    }
-    if (isHeldBack) {
-      resume();
-    }
-  }
-
-  private void expectRest() {
-    if (isHeldBack) {
-      call.holdBack();
-    } else {
-      call.expect(messages.announcedBytes(), messages.missingBytes());
-    }
-  }
-
-  @Override
-  public void resume() {
-    isHeldBack = false;
-    call.account().endWait();
-    expectRest();
-  }
-
-  @Override
-  public void refuse() {
-    call.account().refuseWaiting();
-    fail(MemoryBudget.refusal());
+  /// The temporary file cannot take the request. The call's own status comes first, so that it is counted.
+  private void refuse() {
+    call.account().refuse();
+    call.close(MemoryBudget.refusal().code(), MemoryBudget.refusal().text());
   }
 
   /// A call holds its only request until the client has ended the stream.
   @Override
   public long unfinishedBytes() {
     long forCall = hasReceivedMessage ? 0 : CallAccount.CALL_BYTES + call.headers().sizeBytes();
-    return call.wantsMessage() && !isHeldBack ? forCall + call.account().requestBytes() : 0;
+    return call.wantsMessage() ? forCall + call.account().requestBytes() : 0;
+  }
+
+  @Override
+  public void spillRequest() {
+    if (!call.hasEnded() && messages.receivedBytes() > CallAccount.KEPT_BYTES) {
+      call.account().beginWait();
+      if (call.account().isWaiting()) {
+        messages.spill();
+      }
+    }
+  }
+
+  @Override
+  public boolean holdsBudget() {
+    return call.account().holdsBudget();
+  }
+
+  @Override
+  public void onOutputSpilled() {
+    call.account().outputSpilled();
   }
 
   @Override
@@ -127,6 +122,10 @@ final class GrpcReceiver implements StreamListener, Sender.Request {
     try {
       if (messages.isBetweenMessages()) {
         listener.onHalfClose();
+      } else if (messages.hasWaiting()) {
+        CallListener to = listener;
+        Runnable deliver = () -> messages.takeWaiting(complete -> deliverWaiting(to, complete));
+        call.account().awaitRoom(messages.neededBytes(), call.loop(), deliver, this::fail);
       } else {
         call.close(GrpcCode.INTERNAL, "unexpected EOF");
       }
@@ -154,10 +153,8 @@ final class GrpcReceiver implements StreamListener, Sender.Request {
 
   @Override
   public void onClosed() {
+    messages.discard();
     call.account().close();
-    if (permit != null) {
-      permit.close();
-    }
     try {
       if (listener != null) {
         listener.onClosed();

@@ -9,7 +9,6 @@ import dev.kvorum.server.http2.Http2Connection;
 import dev.kvorum.server.http2.Http2Stream;
 import dev.kvorum.server.http2.StreamHandler;
 import dev.kvorum.server.http2.StreamListener;
-import dev.kvorum.server.net.Sender;
 import java.util.function.Function;
 
 /// Starts a [GrpcCall] for each valid gRPC request of one connection, and rejects the others as grpc-go does.
@@ -17,15 +16,11 @@ final class GrpcRequests implements StreamHandler {
   private final GrpcClient client;
   private final Function<GrpcCall, CallListener> calls;
   private final MemoryBudget memory;
-  private final Sender sender;
-  private final DeferredCalls deferred;
   private final int messageBytesMax;
 
   GrpcRequests(
       Http2Connection connection, Function<GrpcCall, CallListener> calls, MemoryBudget memory, int messageBytesMax) {
     this.client = GrpcClient.of(connection.channel());
-    this.sender = connection.sender();
-    this.deferred = new DeferredCalls(memory);
     this.calls = calls;
     this.memory = memory;
     this.messageBytesMax = messageBytesMax;
@@ -70,15 +65,9 @@ final class GrpcRequests implements StreamHandler {
       return reject(stream, 200, GrpcCode.UNIMPLEMENTED, text);
     }
     stream.cancelAfter(timeoutNanos);
-    return deferred.takes(stream, headers)
-        ? deferred.add(stream, headers, () -> start(stream, headers, timeoutNanos, gzip))
-        : start(stream, headers, timeoutNanos, gzip);
-  }
-
-  private StreamListener start(Http2Stream stream, HeaderFields headers, long timeoutNanos, boolean gzip) {
     CallAccount account = new CallAccount(memory, headers.sizeBytes());
     GrpcCall call = new GrpcCall(client, stream, headers, timeoutNanos, account);
-    GrpcReceiver receiver = new GrpcReceiver(call, new MessageReader(account, messageBytesMax, gzip), sender);
+    GrpcReceiver receiver = new GrpcReceiver(call, messageBytesMax, gzip);
     receiver.start(calls);
     return receiver;
   }

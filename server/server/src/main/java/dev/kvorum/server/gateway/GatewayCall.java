@@ -3,10 +3,7 @@ package dev.kvorum.server.gateway;
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
-import dev.kvorum.member.request.ClientId;
-import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.MemoryBudget;
-import dev.kvorum.member.request.MemoryShares;
 import dev.kvorum.node.call.Call;
 import dev.kvorum.node.call.CallAccount;
 import dev.kvorum.node.call.CallListener;
@@ -16,7 +13,7 @@ import dev.kvorum.node.call.RpcMethod;
 import dev.kvorum.server.http.HttpExchange;
 import dev.kvorum.server.net.NettyCallLoop;
 import dev.kvorum.server.net.RemoteAddress;
-import dev.kvorum.server.net.Sender;
+import dev.kvorum.server.net.SpilledRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.concurrent.EventExecutor;
@@ -30,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A call with a single request starts only when that request has been read, because a malformed request is not counted
 /// as a call.
-final class GatewayCall implements Call, GatewayRequests.Receiver, Sender.Request {
+final class GatewayCall implements Call, GatewayRequests.Receiver {
   private static final EtcdException EXPIRED =
       EtcdException.of(GrpcCode.DEADLINE_EXCEEDED, "context deadline exceeded");
 
@@ -45,10 +42,6 @@ final class GatewayCall implements Call, GatewayRequests.Receiver, Sender.Reques
   /// Null before the call has started and after it is closed.
   private @Nullable CallListener listener;
   private @Nullable ScheduledFuture<?> deadline;
-  /// Null unless the request has come in several pieces, and needs one.
-  private Sender.@Nullable Permit permit;
-  /// Counts the wait for the permit. The account has no share before the call has started.
-  private MemoryShares.@Nullable Share wait;
   private boolean hasReceivedRequest;
   private boolean responseTooLarge;
   private volatile boolean ended;
@@ -78,6 +71,11 @@ final class GatewayCall implements Call, GatewayRequests.Receiver, Sender.Reques
       }
       deadline = loop.loop().schedule(this::expire, nanos, TimeUnit.NANOSECONDS);
     }
+    exchange.chargedTo(account);
+    if (exchange.query().headers().contains(HttpHeaderNames.SEC_WEBSOCKET_KEY)) {
+      account.forbidWait(); // its body has no end, which a request in the temporary file would wait for
+    }
+    dispatcher.letWait(this, method);
     account.onExhausted(() -> reject(MemoryBudget.refusal()));
     if (!method.hasRequestStream()) {
       requests.request(1);
@@ -111,7 +109,7 @@ final class GatewayCall implements Call, GatewayRequests.Receiver, Sender.Reques
 
   /// A single request is read first: if it is malformed, that error takes precedence.
   private void expire() {
-    if (hasReceivedRequest || method.hasRequestStream() || requests.isHeldBack()) {
+    if (hasReceivedRequest || method.hasRequestStream() || account.isWaiting()) {
       reject(EXPIRED);
     }
   }
@@ -123,13 +121,12 @@ final class GatewayCall implements Call, GatewayRequests.Receiver, Sender.Reques
   @Override
   public void received(byte[] request) {
     hasReceivedRequest = true;
-    if (permit != null) {
-      permit.received();
-    }
     if (method.hasRequestStream()) {
       Objects.requireNonNull(listener).onMessage(request);
     } else if (isExpired()) {
       refuseRequest(EXPIRED);
+    } else if (account.isWaiting()) {
+      awaitRoom(request.length, () -> received(request));
     } else {
       CallListener started = dispatcher.start(this);
       listener = started;
@@ -138,38 +135,20 @@ final class GatewayCall implements Call, GatewayRequests.Receiver, Sender.Reques
     }
   }
 
-  /// A body without a length counts as the largest request once it is not small.
   @Override
-  public boolean mayReadOn(int heldBytes) {
-    if (permit != null) {
-      return true;
+  public void awaitRoom(long requestBytes, Runnable then) {
+    account.awaitRoom(requestBytes, loop, () -> runUnlessEnded(then), this::reject);
+  }
+
+  private void runUnlessEnded(Runnable task) {
+    if (!ended) {
+      task.run();
     }
-    long bytes =
-        Math.min(exchange.query().headers().getInt(HttpHeaderNames.CONTENT_LENGTH, 0), dispatcher.requestBytesMax());
-    bytes = bytes == 0 && heldBytes > Sender.SMALL_BYTES_MAX ? dispatcher.requestBytesMax() : bytes;
-    if (!Sender.needsPermit(method(), bytes)) {
-      return true;
-    }
-    MemoryShares.Share share =
-        dispatcher.memoryShares().open(ClientId.of(Login.NOBODY, certificateName, remoteAddress()));
-    permit = share.isEnforced() ? exchange.sender().ask(this, bytes) : null;
-    if (permit != null && permit.isWaiting()) {
-      wait = share;
-      share.beginWait();
-    }
-    return wait == null;
   }
 
   @Override
-  public void resume() {
-    Objects.requireNonNull(wait).endWait();
-    loop.execute(requests::resume);
-  }
-
-  @Override
-  public void refuse() {
-    Objects.requireNonNull(wait).refuseWaiting();
-    reject(MemoryBudget.refusal());
+  public SpilledRequest spillBody() {
+    return exchange.spillBody(account::refuse);
   }
 
   @Override
@@ -224,12 +203,6 @@ final class GatewayCall implements Call, GatewayRequests.Receiver, Sender.Reques
       deadline.cancel(false);
     }
     account.close();
-    if (wait != null) {
-      wait.endWait();
-    }
-    if (permit != null) {
-      permit.close();
-    }
     closeListener();
   }
 

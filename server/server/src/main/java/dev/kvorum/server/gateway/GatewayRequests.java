@@ -1,10 +1,14 @@
 package dev.kvorum.server.gateway;
 
 import com.google.protobuf.Descriptors.Descriptor;
+import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.node.call.CallAccount;
 import dev.kvorum.server.http.HttpExchange;
+import dev.kvorum.server.net.SpilledRequest;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +32,8 @@ final class GatewayRequests implements HttpExchange.BodyReader {
   private @Nullable Runnable readMore;
   private boolean bodyEnded;
   private boolean delivering;
-  private boolean isHeldBack;
+  /// The rest of the body, unparsed, while the call waits for memory.
+  private @Nullable SpilledRequest spilled;
   /// Whether the receiver gets no more requests.
   private boolean done;
 
@@ -36,10 +41,10 @@ final class GatewayRequests implements HttpExchange.BodyReader {
   interface Receiver {
     void received(byte[] request);
 
-    /// More of a request must be read, of which so much is kept.
-    ///
-    /// @return false to hold the rest back until [GatewayRequests#resume]
-    boolean mayReadOn(int heldBytes);
+    SpilledRequest spillBody();
+
+    /// See [CallAccount#awaitRoom].
+    void awaitRoom(long requestBytes, Runnable then);
 
     /// A request stream has ended.
     void requestsEnded();
@@ -64,20 +69,14 @@ final class GatewayRequests implements HttpExchange.BodyReader {
     deliver();
   }
 
-  void resume() {
-    isHeldBack = false;
-    deliver();
-  }
-
-  boolean isHeldBack() {
-    return isHeldBack;
-  }
-
   /// The call has ended. The rest of the body may take long to arrive, so an unfinished request is dropped now.
   void stop() {
     done = true;
     readMore = null;
     values.release();
+    if (spilled != null) {
+      spilled.close();
+    }
     if (isArriving) {
       account.nextRequest();
     }
@@ -90,7 +89,7 @@ final class GatewayRequests implements HttpExchange.BodyReader {
 
   @Override
   public long unfinishedBytes() {
-    return done || isHeldBack || wanted == 0 ? 0 : values.unfinishedBytes();
+    return done || wanted == 0 ? 0 : values.unfinishedBytes();
   }
 
   @Override
@@ -104,18 +103,48 @@ final class GatewayRequests implements HttpExchange.BodyReader {
       isArriving = true;
       account.nextRequest();
     }
-    values.add(piece);
-    readMore = next;
-    if (!account.requestGrewTo(values.heldBytes())) {
+    long bytes = values.heldBytes() + piece.readableBytes();
+    if (!account.requestGrewTo(bytes)) {
       stop();
+    } else if (spilled == null && account.isWaiting() && bytes > CallAccount.KEPT_BYTES) {
+      spilled = receiver.spillBody();
     }
+    if (done) {
+      piece(piece, next);
+    } else if (spilled != null) {
+      spill(spilled, piece, next);
+    } else {
+      values.add(piece);
+      readMore = next;
+      deliver();
+    }
+  }
+
+  /// What has been parsed so far stays in memory.
+  private void spill(SpilledRequest rest, ByteBuf piece, Runnable next) {
+    Encoded bytes = Encoded.wrap(ByteBufUtil.getBytes(piece));
+    piece.release();
+    if (rest.size() > HELD_BYTES_PER_MESSAGE_BYTE * messageBytesMax) {
+      account.refuse();
+    }
+    rest.add(bytes, next);
+  }
+
+  private void readSpilled(byte[] rest) {
+    spilled = null;
+    values.add(Unpooled.wrappedBuffer(rest));
     deliver();
   }
 
   @Override
   public void ended() {
     bodyEnded = true;
-    deliver();
+    SpilledRequest rest = spilled;
+    if (rest == null) {
+      deliver();
+    } else if (!done) {
+      receiver.awaitRoom(values.heldBytes() + rest.size(), () -> rest.read(this::readSpilled));
+    }
   }
 
   @Override
@@ -146,7 +175,7 @@ final class GatewayRequests implements HttpExchange.BodyReader {
   /// @return false if the next request has not arrived, or never will
   private boolean deliverNext() {
     byte[] request = values.next();
-    while (request == null && !isTooLarge() && mayReadOn() && read()) {
+    while (request == null && !isTooLarge() && read()) {
       request = values.next();
     }
     if (request == null && isTooLarge()) {
@@ -167,11 +196,6 @@ final class GatewayRequests implements HttpExchange.BodyReader {
     done = !isStream;
     receiver.received(request);
     return true;
-  }
-
-  private boolean mayReadOn() {
-    isHeldBack = isHeldBack || readMore != null && !receiver.mayReadOn(values.unfinishedBytes());
-    return !isHeldBack;
   }
 
   private boolean isTooLarge() {

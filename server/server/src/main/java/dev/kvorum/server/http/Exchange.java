@@ -1,7 +1,8 @@
 package dev.kvorum.server.http;
 
+import dev.kvorum.node.call.CallAccount;
 import dev.kvorum.server.net.EventLoops;
-import dev.kvorum.server.net.Sender;
+import dev.kvorum.server.net.SpilledRequest;
 import dev.kvorum.server.tls.ClientCertificate;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.DuplexChannel;
@@ -70,10 +71,17 @@ final class Exchange implements HttpExchange {
     body.read(reader);
   }
 
-  /// The connection has no other request, and TCP holds back a body that is not read.
   @Override
-  public Sender sender() {
-    return new Sender(channel, isNarrow -> {});
+  public SpilledRequest spillBody(Runnable refuse) {
+    return new SpilledRequest(channel, refuse);
+  }
+
+  @Override
+  public void chargedTo(CallAccount call) {
+    if (channel.pipeline().get(PacedWrites.class) instanceof PacedWrites output) { // unless the connection is closed
+      output.chargedTo(call);
+      whenOver(() -> output.chargedTo(null));
+    }
   }
 
   /// Only the next read shows the end of the input. The loop reads before it runs a task that another task has

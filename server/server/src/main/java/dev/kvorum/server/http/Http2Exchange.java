@@ -1,12 +1,13 @@
 package dev.kvorum.server.http;
 
+import dev.kvorum.node.call.CallAccount;
 import dev.kvorum.server.http2.HeaderBlock;
 import dev.kvorum.server.http2.Http2Connection;
 import dev.kvorum.server.http2.Http2Stream;
 import dev.kvorum.server.http2.StreamListener;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.net.IdleTimeout;
-import dev.kvorum.server.net.Sender;
+import dev.kvorum.server.net.SpilledRequest;
 import dev.kvorum.server.tls.ClientCertificate;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -34,7 +35,6 @@ final class Http2Exchange implements HttpExchange, StreamListener {
   private static final int PIECE_BYTES_MAX = 64 * 1024;
 
   private final Channel channel;
-  private final Sender sender;
   private final Http2Stream stream;
   private final HttpRequest request;
   private final RequestCharge charge;
@@ -45,6 +45,9 @@ final class Http2Exchange implements HttpExchange, StreamListener {
   private final List<Runnable> whenOver = new ArrayList<>();
   /// Null if the request is malformed.
   private @Nullable HttpQuery query;
+  /// Null unless the response is that of a call.
+  private @Nullable CallAccount account;
+
   private boolean pieceWanted;
   /// The request has ended, and [#body] has not been told yet.
   private boolean endPending;
@@ -55,7 +58,6 @@ final class Http2Exchange implements HttpExchange, StreamListener {
       Http2Connection connection, Http2Stream stream, HttpRequest request, RequestCharge charge,
       HttpDeadlines deadlines) {
     this.channel = connection.channel();
-    this.sender = connection.sender();
     this.stream = stream;
     this.request = request;
     this.charge = charge;
@@ -117,8 +119,13 @@ final class Http2Exchange implements HttpExchange, StreamListener {
   }
 
   @Override
-  public Sender sender() {
-    return sender;
+  public SpilledRequest spillBody(Runnable refuse) {
+    return new SpilledRequest(channel, refuse);
+  }
+
+  @Override
+  public void chargedTo(CallAccount call) {
+    account = call;
   }
 
   @Override
@@ -171,7 +178,6 @@ final class Http2Exchange implements HttpExchange, StreamListener {
       body.came(LastHttpContent.EMPTY_LAST_CONTENT);
     } else {
       pieceWanted = true;
-      stream.expect(0, 0);
       stream.resumeReading();
     }
   }
@@ -199,9 +205,6 @@ final class Http2Exchange implements HttpExchange, StreamListener {
         discardBody();
       }
     }
-    if (!pieceWanted) {
-      stream.holdBack();
-    }
   }
 
   @Override
@@ -215,6 +218,16 @@ final class Http2Exchange implements HttpExchange, StreamListener {
     if (pieceWanted) {
       wantPiece();
     }
+  }
+
+  @Override
+  public boolean holdsBudget() {
+    return account != null && account.holdsBudget();
+  }
+
+  @Override
+  public void onOutputSpilled() {
+    Objects.requireNonNull(account).outputSpilled();
   }
 
   @Override

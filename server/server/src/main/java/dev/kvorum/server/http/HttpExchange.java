@@ -1,6 +1,7 @@
 package dev.kvorum.server.http;
 
-import dev.kvorum.server.net.Sender;
+import dev.kvorum.node.call.CallAccount;
+import dev.kvorum.server.net.SpilledRequest;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -23,8 +24,13 @@ public interface HttpExchange {
   /// Starts to deliver the request body. Call it at most once. Otherwise the body is discarded.
   void read(BodyReader reader);
 
-  /// Where the reader of a body asks for room before it reads on. Only on a port for clients.
-  Sender sender();
+  /// Keeps a body in the temporary file. Only on a port for clients.
+  ///
+  /// @param refuse see [SpilledRequest#SpilledRequest]
+  SpilledRequest spillBody(Runnable refuse);
+
+  /// Says that the response is charged to `account`. Under pressure, its unsent part may then be spilled.
+  void chargedTo(CallAccount account);
 
   /// Receives a body, with back-pressure.
   interface BodyReader {

@@ -31,7 +31,7 @@ public record HttpFront(HttpHandler handler, MemoryBudget memory, HttpDeadlines 
   /// Makes `pipeline` serve HTTP/1.1.
   public void addTo(ChannelPipeline pipeline) {
     HeaderCharge charge = new HeaderCharge(memory, 2 * HEAD_BYTES_MAX);
-    PacedWrites output = new PacedWrites();
+    PacedWrites output = new PacedWrites(pipeline.channel());
     HttpConnection connection = new HttpConnection(pipeline.channel(), handler, deadlines, charge::reads);
     List.of(charge, output, connection).forEach(holder -> ConnectionMemory.add(pipeline.channel(), holder));
     pipeline.addLast(charge, output, new HttpServerCodec(DECODING), connection);

@@ -14,7 +14,7 @@ final class Flusher implements Runnable {
 
   final FrameWriter frames;
   final SendScheduler scheduler;
-  private final Channel channel;
+  final Channel channel;
   private final Queue<Http2Stream> deferred = new ArrayDeque<>();
   /// Whether a flush is running or is certain to follow.
   private boolean due;

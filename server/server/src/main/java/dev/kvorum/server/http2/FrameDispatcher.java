@@ -13,25 +13,27 @@ import io.netty.handler.codec.http2.Http2Settings;
 /// Acts on the frames that Netty has parsed. An error of one stream resets that stream. An error of the connection is
 /// thrown. Priorities, unknown frames and the client's GOAWAY are ignored.
 final class FrameDispatcher extends Http2FrameAdapter {
+  /// The receive window of the connection: as large as that of Go's gRPC can grow. It is refilled as data arrives,
+  /// whether or not the streams read the data, so a stream that does not read cannot block the others.
+  static final int WINDOW_BYTES = 16 << 20;
+
   private static final int EMPTY_FRAMES_MAX = 100;
 
   final HeadersDecoder headersDecoder = new HeadersDecoder();
   private final FrameWriter frames;
   private final SendScheduler scheduler;
   private final StreamTable streams;
-  private final ConnectionWindow window;
   private final PingPolicy pingPolicy;
   private final GracefulClose gracefulClose;
   private final StreamHandler handler;
   private int consecutiveEmptyFrames;
+  private int usedWindowBytes;
 
   FrameDispatcher(
-      Flusher flusher, StreamTable streams, ConnectionWindow window, PingPolicy pingPolicy,
-      GracefulClose gracefulClose, StreamHandler handler) {
+      Flusher flusher, StreamTable streams, PingPolicy pingPolicy, GracefulClose gracefulClose, StreamHandler handler) {
     this.frames = flusher.frames;
     this.scheduler = flusher.scheduler;
     this.streams = streams;
-    this.window = window;
     this.pingPolicy = pingPolicy;
     this.gracefulClose = gracefulClose;
     this.handler = handler;
@@ -80,14 +82,17 @@ final class FrameDispatcher extends Http2FrameAdapter {
     if (consecutiveEmptyFrames > EMPTY_FRAMES_MAX) {
       throw new Http2Exception(Http2Error.ENHANCE_YOUR_CALM, "too many empty DATA frames");
     }
-    int bytes = data.readableBytes() + padding;
+    usedWindowBytes += data.readableBytes() + padding;
     Http2Stream stream = streams.get(id);
     if (stream != null) {
       stream.input.receive(data, padding, endOfStream);
     } else if (!streams.mayHaveReset(id)) {
       streams.reset(id, Http2Error.STREAM_CLOSED);
     }
-    window.received(bytes);
+    if (usedWindowBytes >= WINDOW_BYTES / 4) {
+      frames.windowUpdate(0, usedWindowBytes);
+      usedWindowBytes = 0;
+    }
     return 0; // only Netty's own flow control uses the result
   }
 
@@ -124,12 +129,6 @@ final class FrameDispatcher extends Http2FrameAdapter {
       frames.confirmSmallerHeaderTable();
     }
     frames.settingsAck();
-  }
-
-  @Override
-  public void onSettingsAckRead(ChannelHandlerContext context) {
-    streams.settingsAcknowledged();
-    window.refill();
   }
 
   @Override

@@ -4,7 +4,6 @@ import dev.kvorum.server.net.ConnectionMemory;
 import dev.kvorum.server.net.Drainable;
 import dev.kvorum.server.net.MemoryHolder;
 import dev.kvorum.server.net.ReadSize;
-import dev.kvorum.server.net.Sender;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -29,6 +28,8 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
   private static final Logger LOG = LoggerFactory.getLogger(Http2Connection.class);
   private static final int FRAME_TYPE_OFFSET = 3;
   private static final int FRAME_FLAGS_OFFSET = 4;
+  /// An incomplete DATA frame is kept only up to this size, so that thousands of uploads need no buffers.
+  private static final int KEPT_DATA_BYTES_MAX = 256;
 
   /// The next batch is encoded only when the socket has taken nearly all of the previous one. Until then, the data
   /// waits in its streams, without a copy.
@@ -47,10 +48,16 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
   private final GracefulClose gracefulClose;
   private final FrameDispatcher dispatcher;
   private final Http2FrameReader reader;
-  private final Sender sender;
 
   /// Of the header block that Netty's reader collects until its last frame.
   private long unfinishedHeaderBytes;
+
+  private boolean isInHeaderBlock;
+
+  /// A DATA frame whose start has been passed on: its stream, whether it ends that, and the bytes that are to come.
+  private int dataStreamId;
+  private boolean dataEndsStream;
+  private int missingDataBytes;
 
   private int framesOfRead;
   private boolean sawFirstFrame;
@@ -62,12 +69,10 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
     this.options = options;
     this.flusher = new Flusher(channel);
     this.streams = new StreamTable(channel.eventLoop(), flusher, options);
-    this.sender = new Sender(channel, streams::narrowReceiveWindow);
     this.keepAlive = new KeepAlive(channel, flusher.frames, options);
     this.pingPolicy = new PingPolicy(options.clientPingNanosMin());
     this.gracefulClose = new GracefulClose(channel, flusher.frames, streams);
-    ConnectionWindow window = new ConnectionWindow(flusher.frames, streams, options.memory());
-    this.dispatcher = new FrameDispatcher(flusher, streams, window, pingPolicy, gracefulClose, newHandler.apply(this));
+    this.dispatcher = new FrameDispatcher(flusher, streams, pingPolicy, gracefulClose, newHandler.apply(this));
     this.reader = new DefaultHttp2FrameReader(dispatcher.headersDecoder);
   }
 
@@ -79,11 +84,6 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
   public void liftPingRules() {
     pingPolicy.disable();
     keepAlive.disableTimeout();
-  }
-
-  /// While one of its requests waits, a stream receives only little before its listener [Http2Stream#expect]s more.
-  public Sender sender() {
-    return sender;
   }
 
   @Override
@@ -114,6 +114,7 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
     channel.config().setWriteBufferWaterMark(UNSENT_BYTES);
     ConnectionMemory.add(channel, this);
     flusher.frames.settings(options.streamsMax(), streams.receiveWindowBytes());
+    flusher.frames.windowUpdate(0, FrameDispatcher.WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     keepAlive.onInput();
   }
 
@@ -134,7 +135,11 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
       return;
     }
     try {
-      readFrame(context, in);
+      if (missingDataBytes > 0) {
+        passOnData(context, in);
+      } else {
+        readFrame(context, in);
+      }
     } catch (Http2Exception e) {
       fail(e.error(), String.valueOf(e.getMessage()));
     }
@@ -153,11 +158,15 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
     int payloadBytes = in.getUnsignedMedium(in.readerIndex());
     int bytes = Http2CodecUtil.FRAME_HEADER_LENGTH + (payloadBytes > FrameWriter.PAYLOAD_BYTES_MAX ? 0 : payloadBytes);
     if (in.readableBytes() < bytes) {
+      if (type == Http2FrameTypes.DATA && in.readableBytes() > KEPT_DATA_BYTES_MAX) {
+        beginData(context, in, payloadBytes);
+      }
       return;
     }
     if (type == Http2FrameTypes.HEADERS || type == Http2FrameTypes.CONTINUATION
         || type == Http2FrameTypes.PUSH_PROMISE) {
       boolean isLast = (in.getByte(in.readerIndex() + FRAME_FLAGS_OFFSET) & Http2Flags.END_HEADERS) != 0;
+      isInHeaderBlock = !isLast;
       unfinishedHeaderBytes = isLast ? 0 : unfinishedHeaderBytes + payloadBytes;
     }
     framesOfRead++;
@@ -166,6 +175,25 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
     } catch (Http2Exception.StreamException e) {
       dispatcher.onStreamError(e.streamId(), e.error());
     }
+  }
+
+  /// Leaves a frame with padding, or in a wrong place, to Netty's reader.
+  private void beginData(ChannelHandlerContext context, ByteBuf in, int payloadBytes) throws Http2Exception {
+    byte flags = in.getByte(in.readerIndex() + FRAME_FLAGS_OFFSET);
+    int streamId = in.getInt(in.readerIndex() + FRAME_FLAGS_OFFSET + 1) & Integer.MAX_VALUE;
+    if ((flags & Http2Flags.PADDED) == 0 && streamId != 0 && !isInHeaderBlock) {
+      in.skipBytes(Http2CodecUtil.FRAME_HEADER_LENGTH);
+      dataStreamId = streamId;
+      dataEndsStream = (flags & Http2Flags.END_STREAM) != 0;
+      missingDataBytes = payloadBytes;
+      passOnData(context, in);
+    }
+  }
+
+  private void passOnData(ChannelHandlerContext context, ByteBuf in) throws Http2Exception {
+    ByteBuf part = in.readSlice(Math.min(missingDataBytes, in.readableBytes()));
+    missingDataBytes -= part.readableBytes();
+    dispatcher.onDataRead(context, dataStreamId, part, 0, dataEndsStream && missingDataBytes == 0);
   }
 
   @Override
@@ -177,6 +205,11 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
   @Override
   public long waitingBytes() {
     return actualReadableBytes() + unfinishedHeaderBytes + flusher.frames.bufferedBytes() + streams.waitingBytes();
+  }
+
+  @Override
+  public void spill() {
+    streams.spill();
   }
 
   @Override

@@ -5,8 +5,6 @@ import io.netty.handler.codec.http2.Http2Error;
 
 /// One request and its response. Output after the end of the response, or on a closed stream, is ignored.
 public final class Http2Stream {
-  private static final byte[] NO_PREFIX = {};
-
   final int id;
   final StreamInput input;
   final StreamOutput output;
@@ -18,6 +16,7 @@ public final class Http2Stream {
   private final Flusher flusher;
   private StreamListener listener = StreamListener.NONE;
   private boolean closed;
+  private boolean wasOpenAtLastSpill;
   private boolean resetByClient;
   private boolean eventsDeferred;
   private boolean writableEventDue;
@@ -35,7 +34,7 @@ public final class Http2Stream {
   }
 
   public void sendData(Encoded data) {
-    output.sendData(NO_PREFIX, data);
+    output.sendData(StreamOutput.NO_PREFIX, data);
   }
 
   /// Sends `prefix` and then `data`, in one frame if they fit. Neither may be changed afterwards.
@@ -73,11 +72,6 @@ public final class Http2Stream {
     return output.isComplete();
   }
 
-  /// The open streams of this stream's connection.
-  public int openStreams() {
-    return table.size();
-  }
-
   public boolean isClosed() {
     return closed;
   }
@@ -87,18 +81,8 @@ public final class Http2Stream {
   }
 
   /// The client has announced a request of this size, which the listener is reading.
-  ///
-  /// @param missingBytes what the listener has not read of it yet
-  public void expect(long requestBytes, int missingBytes) {
+  public void expect(long requestBytes) {
     table.fitReceiveWindow(requestBytes);
-    if (input.expect(missingBytes)) {
-      deferEvents(); // which updates the window
-    }
-  }
-
-  /// The client gets no more window for this stream, until the next [#expect].
-  public void holdBack() {
-    input.holdBack();
   }
 
   /// Has the data that the listener left unread offered again, soon.
@@ -132,6 +116,18 @@ public final class Http2Stream {
 
   StreamListener listener() {
     return listener;
+  }
+
+  /// See [dev.kvorum.server.net.MemoryHolder#spill].
+  void spill() {
+    if (closed || !listener.holdsBudget()) {
+      return;
+    }
+    if (wasOpenAtLastSpill && !input.hasEnded()) {
+      listener.spillRequest();
+    }
+    wasOpenAtLastSpill = true;
+    output.spill();
   }
 
   /// The request has ended, and the listener has read all of it.

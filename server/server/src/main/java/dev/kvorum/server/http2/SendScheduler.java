@@ -6,9 +6,13 @@ import java.util.SequencedSet;
 
 /// Shares the connection's send window and the room in its batches among the streams that wait for them. The streams
 /// take turns, one frame each. A stream whose own window is closed takes no turn.
+///
+/// One stream at a time reads spilled data back, so that a slow connection holds only one piece of it.
 final class SendScheduler {
   private final FrameWriter frames;
   private final SequencedSet<StreamOutput> waiting = new LinkedHashSet<>();
+  private final SequencedSet<StreamOutput> awaitingFile = new LinkedHashSet<>();
+  private boolean isReadingFile;
   private long windowBytes = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
 
   SendScheduler(FrameWriter frames) {
@@ -37,15 +41,36 @@ final class SendScheduler {
     if (!waiting.isEmpty()) { // spares most streams the computation of an identity hash code
       waiting.remove(stream);
     }
+    if (!awaitingFile.isEmpty()) {
+      awaitingFile.remove(stream);
+    }
+  }
+
+  /// @return false if another stream reads. `stream` then gets a turn later
+  boolean tryBeginRead(StreamOutput stream) {
+    if (isReadingFile) {
+      awaitingFile.add(stream);
+      return false;
+    }
+    isReadingFile = true;
+    return true;
+  }
+
+  void endRead() {
+    isReadingFile = false;
   }
 
   boolean canSend() {
-    return !waiting.isEmpty() && windowBytes > 0 && frames.hasRoom();
+    return (!waiting.isEmpty() || mayReadFile()) && windowBytes > 0 && frames.hasRoom();
+  }
+
+  private boolean mayReadFile() {
+    return !isReadingFile && !awaitingFile.isEmpty();
   }
 
   void fillBatch() {
     while (canSend()) {
-      waiting.removeFirst().takeTurn();
+      (mayReadFile() ? awaitingFile : waiting).removeFirst().takeTurn();
     }
   }
 }

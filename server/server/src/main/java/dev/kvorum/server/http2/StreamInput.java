@@ -8,9 +8,6 @@ import io.netty.handler.codec.http2.Http2Error;
 /// The receiving half of a stream. It offers data to the listener and keeps what the listener does not read. The
 /// client's window grows only by what the listener has read.
 final class StreamInput {
-  /// What a stream that is being read may receive while the windows of new streams are narrow.
-  private static final int READING_WINDOW_BYTES = 16 * 1024;
-
   private final Http2Stream stream;
   private final StreamTable table;
   private final FrameWriter frames;
@@ -18,15 +15,10 @@ final class StreamInput {
   /// -1 if the request does not state its length.
   private final long contentLength;
 
-  /// What the client has sent, and has not been given back by a window update. Negative after [#expect].
+  /// What the client has sent, and has not been given back by a window update.
   private int usedWindowBytes;
 
   private long receivedBytes;
-
-  /// The rest of the request that the listener is reading.
-  private int expectedBytes;
-
-  private boolean isHeldBack;
 
   /// An unpooled heap buffer. Its capacity is charged to [#budget].
   private ByteBuf unread = Unpooled.EMPTY_BUFFER;
@@ -57,7 +49,7 @@ final class StreamInput {
     receivedBytes += count;
     if (ended) {
       stream.reset(Http2Error.STREAM_CLOSED);
-    } else if (usedWindowBytes > table.widestReceiveWindowBytes()) {
+    } else if (usedWindowBytes > table.receiveWindowBytes()) {
       stream.reset(Http2Error.FLOW_CONTROL_ERROR);
     } else if (contentLength >= 0 && (endOfStream ? receivedBytes != contentLength : receivedBytes > contentLength)) {
       stream.reset(Http2Error.PROTOCOL_ERROR);
@@ -73,20 +65,6 @@ final class StreamInput {
     }
   }
 
-  /// Lets the client send the rest of a request at once, although the window is narrow.
-  ///
-  /// @return whether the stream was held back
-  boolean expect(int missingBytes) {
-    boolean wasHeldBack = isHeldBack;
-    isHeldBack = false;
-    expectedBytes = missingBytes;
-    return wasHeldBack;
-  }
-
-  void holdBack() {
-    isHeldBack = true;
-  }
-
   void offerUnreadData() {
     if (hasUnreadData()) {
       stream.listener().onData(unread);
@@ -94,8 +72,6 @@ final class StreamInput {
         releaseUnread();
       }
       afterReading();
-    } else if (!ended) {
-      updateWindow();
     }
   }
 
@@ -107,7 +83,7 @@ final class StreamInput {
   private void keep(ByteBuf data) {
     if (unread.writableBytes() < data.readableBytes()) {
       int needed = unread.readableBytes() + data.readableBytes();
-      int capacity = Math.max(needed, Math.min(table.widestReceiveWindowBytes(), needed + unread.readableBytes()));
+      int capacity = Math.max(needed, Math.min(table.receiveWindowBytes(), needed + unread.readableBytes()));
       ByteBuf kept = unread;
       releaseUnread(); // first, or both buffers together could exceed the free window
       if (!budget.tryTake(capacity)) {
@@ -137,33 +113,11 @@ final class StreamInput {
     }
   }
 
-  /// The size of the request as far as it is known, or 0 while it is held back. What has arrived counts up to one
-  /// window, because a stream of requests has no end.
-  long neededBytes() {
-    return isHeldBack ? 0 : Math.min(receivedBytes, table.widestReceiveWindowBytes()) + missingBytes();
-  }
-
-  private int missingBytes() {
-    return Math.max(expectedBytes, Math.clamp(contentLength - receivedBytes, 0, table.widestReceiveWindowBytes()));
-  }
-
-  /// What a narrow window lacks for the rest of the request, or for the next requests of a stream.
-  private int lackingBytes(int openBytes) {
-    int wantedBytes = missingBytes();
-    boolean isRead = receivedBytes > 0 && !hasUnreadData();
-    return isRead && openBytes < Math.max(wantedBytes, READING_WINDOW_BYTES / 4)
-        ? Math.max(wantedBytes, READING_WINDOW_BYTES) - openBytes
-        : 0;
-  }
-
   private void updateWindow() {
-    int window = table.receiveWindowBytes();
     int readBytes = usedWindowBytes - unread.readableBytes();
-    int lackingBytes = window < table.widestReceiveWindowBytes() ? lackingBytes(window - usedWindowBytes) : 0;
-    int increment = Math.max(readBytes >= window / 4 ? readBytes : 0, lackingBytes);
-    if (increment > 0 && !isHeldBack) {
-      usedWindowBytes -= increment;
-      frames.windowUpdate(stream.id, increment);
+    if (readBytes >= table.receiveWindowBytes() / 4) {
+      usedWindowBytes -= readBytes;
+      frames.windowUpdate(stream.id, readBytes);
     }
   }
 }

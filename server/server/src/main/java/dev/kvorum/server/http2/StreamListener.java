@@ -34,6 +34,17 @@ public interface StreamListener {
     return 0;
   }
 
+  /// Memory is short, and the request is slow to arrive. The listener moves it to the temporary file, if it can.
+  default void spillRequest() {}
+
+  /// Whether [#onOutputSpilled] could free memory. If not, the output is not spilled.
+  default boolean holdsBudget() {
+    return false;
+  }
+
+  /// The output that waits for the client has moved to the temporary file, except for short parts.
+  default void onOutputSpilled() {}
+
   /// [Http2Stream#isWritable] has become true again.
   void onWritable();
 

@@ -2,11 +2,14 @@ package dev.kvorum.server.http2;
 
 import dev.kvorum.api.Encoded;
 import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Error;
 import org.jspecify.annotations.Nullable;
 
 /// The sending half of a stream. Output goes straight into the connection's batch if the batch and both send windows
 /// have room. Otherwise it waits here for the stream's turns in the [SendScheduler].
 final class StreamOutput {
+  static final byte[] NO_PREFIX = {};
+
   /// A stream with this much waiting data is not writable.
   private static final int QUEUE_BYTES_MAX = 64 * 1024;
 
@@ -16,6 +19,8 @@ final class StreamOutput {
   private final SendScheduler scheduler;
   private long windowBytes;
   private long sentBytes;
+  /// Where the output ended at the last [#spill].
+  private long endAtLastSpill;
   private @Nullable HeaderBlock waitingHeaders;
   /// Null while no data waits.
   private @Nullable SendQueue queue;
@@ -46,8 +51,9 @@ final class StreamOutput {
     return sentBytes;
   }
 
-  long waitingBytes() {
-    return queue == null ? 0 : queue.sizeBytes();
+  /// Without what has been spilled.
+  long heldBytes() {
+    return queue == null ? 0 : queue.heldBytes();
   }
 
   boolean hasWaitingData() {
@@ -116,9 +122,37 @@ final class StreamOutput {
     if (data == null || windowBytes <= 0) {
       return;
     }
-    int count = (int) Math.min(data.sizeBytes(), nextFrameBytesMax());
-    frames.data(stream.id, data, count);
-    consumeWindows(count);
+    if (!data.first().isSpilled()) {
+      int count = data.bytesInMemory(nextFrameBytesMax());
+      frames.data(stream.id, data, count);
+      consumeWindows(count);
+      afterSending(data);
+    } else if (scheduler.tryBeginRead(this)) {
+      long wanted = Math.min(data.first().unsentBytes(), Math.min(windowBytes, scheduler.windowBytes()));
+      data.first().read((int) Math.min(wanted, 2L * frames.dataBytesMax()), bytes -> sendRead(data, bytes));
+    }
+  }
+
+  /// Writes spilled data without waiting for another turn, so that it is not held here.
+  private void sendRead(SendQueue data, byte @Nullable [] bytes) {
+    scheduler.endRead();
+    flusher.request();
+    if (queue != data) {
+      return;
+    } else if (bytes == null) {
+      stream.reset(Http2Error.INTERNAL_ERROR);
+      return;
+    }
+    for (int at = 0, count; at < bytes.length && nextFrameBytesMax() > 0; at += count) {
+      count = (int) Math.min(bytes.length - at, nextFrameBytesMax());
+      frames.data(stream.id, NO_PREFIX, Encoded.wrap(bytes, at, count));
+      data.markSent(count);
+      consumeWindows(count);
+    }
+    afterSending(data);
+  }
+
+  private void afterSending(SendQueue data) {
     if (full && data.sizeBytes() < QUEUE_BYTES_MAX) {
       full = false;
       stream.becameWritable();
@@ -133,10 +167,28 @@ final class StreamOutput {
     }
   }
 
+  /// Moves the waiting data to the temporary file, if some of it has waited since the last call.
+  void spill() {
+    SendQueue data = queue;
+    if (data != null && sentBytes < endAtLastSpill) {
+      data.spill(flusher.channel, () -> spilled(data));
+    }
+    endAtLastSpill = sentBytes + (data == null ? 0 : data.sizeBytes());
+  }
+
+  private void spilled(SendQueue data) {
+    if (queue == data) {
+      stream.listener().onOutputSpilled();
+    }
+  }
+
   /// Discards what waits.
   void close() {
     ending = true;
     full = true;
+    if (queue != null) {
+      queue.close();
+    }
     queue = null;
     waitingHeaders = null;
     scheduler.remove(this);

@@ -1,7 +1,6 @@
 package dev.kvorum.server.http2;
 
 import dev.kvorum.member.request.Allowance;
-import dev.kvorum.server.net.Sender;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -24,8 +23,6 @@ final class StreamTable {
   private final int receiveWindowBytesMax;
   private int receiveWindowBytes;
   private int sendWindowBytes = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
-  private boolean isNarrow;
-  private int unacknowledgedSettings = 1;
   private int lastId;
   private int highestResetId;
   /// Set when no more streams are accepted.
@@ -45,74 +42,35 @@ final class StreamTable {
     return lastId;
   }
 
-  int size() {
-    return open.size();
-  }
-
   boolean isEmpty() {
     return open.isEmpty();
   }
 
   /// How much a client may send on a stream beyond what the stream has read.
   int receiveWindowBytes() {
-    return isNarrow ? Sender.FREE_BYTES_MAX : receiveWindowBytes;
-  }
-
-  /// The same before the window was narrowed. A client can have sent that much before it knew.
-  int widestReceiveWindowBytes() {
     return receiveWindowBytes;
-  }
-
-  void narrowReceiveWindow(boolean narrow) {
-    if (narrow != isNarrow) {
-      isNarrow = narrow;
-      announceReceiveWindow();
-      open.values().forEach(Http2Stream::deferEvents); // which updates their windows, or one could be left without any
-    }
-  }
-
-  boolean isNarrow() {
-    return isNarrow;
-  }
-
-  /// Whether the window is narrow, and the client may not know that yet.
-  boolean isNarrowing() {
-    return isNarrow && unacknowledgedSettings > 0;
-  }
-
-  void settingsAcknowledged() {
-    unacknowledgedSettings = Math.max(0, unacknowledgedSettings - 1);
-  }
-
-  private void announceReceiveWindow() {
-    unacknowledgedSettings++;
-    flusher.frames.streamWindow(receiveWindowBytes());
   }
 
   /// Enlarges the receive window of all streams, so that a request of this size takes one round trip.
   void fitReceiveWindow(long requestBytes) {
-    if (!isNarrow && requestBytes > receiveWindowBytes && receiveWindowBytes < receiveWindowBytesMax) {
+    if (requestBytes > receiveWindowBytes && receiveWindowBytes < receiveWindowBytesMax) {
       receiveWindowBytes = (int) Math.min(receiveWindowBytesMax, 2 * Math.min(requestBytes, receiveWindowBytesMax));
-      announceReceiveWindow();
+      flusher.frames.streamWindow(receiveWindowBytes);
     }
   }
 
-  /// The responses that the client has not read, and the requests that it has not sent completely.
+  /// The responses that the client has not read, and the requests that it has not sent completely, as far as they
+  /// are in memory.
   long waitingBytes() {
     long bytes = 0;
     for (Http2Stream stream : open.values()) {
-      bytes += stream.output.waitingBytes() + (stream.input.hasEnded() ? 0 : stream.listener().unfinishedBytes());
+      bytes += stream.output.heldBytes() + (stream.input.hasEnded() ? 0 : stream.listener().unfinishedBytes());
     }
     return bytes;
   }
 
-  /// What the open streams need of the connection's window.
-  long neededBytes() {
-    long bytes = 0;
-    for (Http2Stream stream : open.values()) {
-      bytes += Math.max(Sender.FREE_BYTES_MAX, stream.input.neededBytes());
-    }
-    return bytes;
+  void spill() {
+    all().forEach(Http2Stream::spill);
   }
 
   int sendWindowBytes() {

@@ -1,5 +1,7 @@
 package dev.kvorum.server.net;
 
+import dev.kvorum.member.request.ClientId;
+import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.MemoryBudget;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -9,7 +11,7 @@ import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.MultithreadEventExecutorGroup;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,20 +28,18 @@ public final class ClientMemory {
   /// Half of it lies outside the heap.
   private static final long NATIVE_TLS_BYTES = 16 * 1024;
 
-  private static final AttributeKey<OfLoop> OF_LOOP = AttributeKey.valueOf(ClientMemory.class, "loop");
+  private static final AttributeKey<SpillFile> SPILL_FILE = AttributeKey.valueOf(ClientMemory.class, "spill");
 
   private final MemoryBudget memory;
-  private final Map<EventLoop, OfLoop> byLoop = new ConcurrentHashMap<>();
-  private final AtomicLong smallRequestBytes = new AtomicLong();
-  private final AtomicLong largeRequestBytes = new AtomicLong();
+  private final SpillFile spillFile;
+  private final Map<EventLoop, LoopConnections> byLoop = new ConcurrentHashMap<>();
 
   /// Whether a refusal has been logged since the last accepted connection.
   private volatile boolean isRefusing;
 
-  private record OfLoop(LoopConnections connections, SenderRound small, SenderRound large) {}
-
-  public ClientMemory(MemoryBudget memory) {
+  public ClientMemory(MemoryBudget memory, SpillFile spillFile) {
     this.memory = memory;
+    this.spillFile = spillFile;
   }
 
   /// Counts `connection`, or closes it if there is no memory for it.
@@ -65,9 +65,8 @@ public final class ClientMemory {
 
   /// Counts a connection that must be served however many others there are.
   public void add(Channel connection) {
-    OfLoop ofLoop = byLoop.computeIfAbsent(connection.eventLoop(), this::newLoop);
-    connection.attr(OF_LOOP).set(ofLoop);
-    LoopConnections loop = ofLoop.connections();
+    LoopConnections loop = byLoop.computeIfAbsent(connection.eventLoop(), this::newLoop);
+    connection.attr(SPILL_FILE).set(spillFile);
     ConnectionMemory measured = new ConnectionMemory(connection, loop);
     connection.pipeline().addFirst(measured);
     SslHandler tls = connection.pipeline().get(SslHandler.class);
@@ -86,16 +85,21 @@ public final class ClientMemory {
             });
   }
 
-  /// Where the small or the large requests of an added connection wait.
-  static SenderRound round(Channel connection, boolean isLarge) {
-    OfLoop loop = connection.attr(OF_LOOP).get();
-    return isLarge ? loop.large() : loop.small();
+  /// The file of an added connection.
+  static SpillFile spillFile(Channel connection) {
+    return connection.attr(SPILL_FILE).get();
   }
 
-  private OfLoop newLoop(EventLoop loop) {
+  /// Opens an entry in that file.
+  ///
+  /// @return null if the connection or its address holds its share of the file
+  static SpillFile.@Nullable Entry spill(Channel connection) {
+    ClientId client = ClientId.of(Login.NOBODY, null, RemoteAddress.text(connection.remoteAddress()));
+    return spillFile(connection).open(client, connection.eventLoop());
+  }
+
+  private LoopConnections newLoop(EventLoop loop) {
     int loops = loop.parent() instanceof MultithreadEventExecutorGroup group ? group.executorCount() : 1;
-    return new OfLoop(
-        new LoopConnections(loop, memory, loops), new SenderRound(loop, memory, smallRequestBytes),
-        new SenderRound(loop, memory, largeRequestBytes));
+    return new LoopConnections(loop, memory, loops);
   }
 }

@@ -73,10 +73,11 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
   public void channelRead(ChannelHandlerContext context, Object message) {
     count(message);
     context.fireChannelRead(message);
+    measure();
     if (loop.isShortOfBuffers() && channel.isActive()) {
       holders.forEach(MemoryHolder::compact);
+      measure();
     }
-    measure();
     loop.enforceLimit(true);
   }
 
@@ -129,6 +130,10 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
     if (unsentBytes() > 0 && channel.unsafe() instanceof AbstractNioChannel.NioUnsafe socket) {
       socket.forceFlush();
     }
+  }
+
+  void spill() {
+    holders.forEach(MemoryHolder::spill);
   }
 
   Holding observe(long nowNanos) {

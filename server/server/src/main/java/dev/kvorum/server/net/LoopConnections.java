@@ -17,8 +17,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The client connections of one event loop. When memory is short, it closes those that hold most and move least.
-/// Clients treat that as "unavailable": they reconnect, and resume their watches. Owned by the loop.
+/// The client connections of one event loop. Owned by that loop.
+///
+/// Under pressure, it moves the bytes that wait for slow clients to the [SpillFile]. If memory is still short, it closes
+/// the connections that hold most and move least. Clients treat that as "unavailable": they reconnect, and resume their
+/// watches.
 ///
 /// There are two kinds of shortage:
 ///
@@ -33,6 +36,9 @@ final class LoopConnections {
   static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /// The interval under pressure. Bytes that wait through a whole interval are spilled.
+  static final long SPILL_NANOS = CHECK_NANOS / 5;
 
   /// How long a refusal counts as a shortage, so that the refused client finds room when it tries again.
   private static final long REFUSAL_NANOS = 2 * STALL_NANOS;
@@ -95,7 +101,7 @@ final class LoopConnections {
   private void scheduleCheck() {
     if (nextCheck == null && !open.isEmpty()) {
       bufferedBytesMax = memory.share(Part.CONNECTION_BUFFERS) / loops;
-      nextCheck = loop.schedule(this::check, CHECK_NANOS, TimeUnit.NANOSECONDS);
+      nextCheck = loop.schedule(this::check, memory.isUnderPressure() ? SPILL_NANOS : CHECK_NANOS, TimeUnit.NANOSECONDS);
     }
   }
 
@@ -104,6 +110,10 @@ final class LoopConnections {
     if (shortages != memory.shortages()) {
       shortages = memory.shortages();
       shortUntilNanos = now() + REFUSAL_NANOS;
+    }
+    if (memory.isUnderPressure() || memory.hasWaiters()) {
+      // A client that waits only for its own output gains nothing, and could keep the disk busy.
+      open.stream().filter(each -> !memory.hasWaiters() || delaysOthers(each)).toList().forEach(ConnectionMemory::spill);
     }
     boolean isRefusing = now() - shortUntilNanos < 0;
     if (isRefusing || memory.hasWaiters()) {

@@ -18,6 +18,9 @@ public interface MemoryHolder {
     return bufferedBytes();
   }
 
+  /// Moves what has waited for the client since the last call to the [SpillFile]. Called at intervals, under pressure.
+  default void spill() {}
+
   /// Frees unused capacity. Called after a read, when memory is short.
   default void compact() {}
 

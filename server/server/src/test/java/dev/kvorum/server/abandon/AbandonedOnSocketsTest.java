@@ -2,17 +2,14 @@ package dev.kvorum.server.abandon;
 
 import static dev.kvorum.server.abandon.TwoMembers.await;
 
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.Resource;
-import io.netty.handler.codec.http2.Http2FrameTypes;
 import java.net.Socket;
-import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// gRPC, JSON over HTTP/1.1 and HTTP/2, and WebSockets.
 class AbandonedOnSocketsTest extends AbandonedRequests {
-  /// One connection has room for one such request.
   private static final int LARGE_BYTES = 1_500_000;
 
   private RawClients newClients() {
@@ -29,10 +26,10 @@ class AbandonedOnSocketsTest extends AbandonedRequests {
 
   private void awaitNothingLeft() throws Exception {
     cluster.awaitLoad(TwoMembers.Load.NONE);
-    await("nothing is held back", () -> heldBack() == 0);
+    await("nothing waits for memory", () -> waitingForMemory() == 0);
   }
 
-  private long heldBack() {
+  private long waitingForMemory() {
     return cluster.follower().fairness().delays().totals(Resource.MEMORY).waiting();
   }
 
@@ -54,28 +51,26 @@ class AbandonedOnSocketsTest extends AbandonedRequests {
   }
 
   @Test
-  void aRequestThatFlowControlHoldsBackLeavesWithItsClient() throws Exception {
-    byte[] grpc = ByteBuffer.allocate(100).put((byte) 0).putInt(LARGE_BYTES).array();
-    byte[] json = RawClients.bytes("{\"value\":\"");
+  void aRequestThatWaitsForMemoryLeavesWithItsClient() throws Exception {
+    cluster.leaderLoops.stall("raft");
+    MemoryBudget memory = cluster.follower().memory();
+    long pressure = memory.limitBytes();
+    memory.force(pressure);
+    String json = "{\"key\":\"aw==\",\"value\":\"" + "A".repeat(LARGE_BYTES) + "\"}";
+    String post = "POST /v3/kv/put HTTP/1.1\r\nHost: a\r\nContent-Length: " + json.length() + "\r\n\r\n";
     try (RawClients clients = newClients()) {
-      Socket socket = clients.connectHttp2();
-      for (int stream : List.of(1, 3, 5)) {
-        RawClients.headers(socket, stream, "POST", "/etcdserverpb.KV/Put", "content-type", "application/grpc");
-        RawClients.frame(socket, Http2FrameTypes.DATA, 0, stream, grpc);
-      }
-      for (int stream : List.of(7, 9)) {
-        RawClients.headers(socket, stream, "POST", "/v3/kv/put", "content-length", "" + LARGE_BYTES);
-        RawClients.frame(socket, Http2FrameTypes.DATA, 0, stream, json);
-      }
-      await("all but the first are held back", () -> heldBack() == 4);
-      RawClients.reset(socket, 3);
-      RawClients.reset(socket, 7);
-      await("the cancelled ones have left", () -> heldBack() == 2);
-      for (int i = 0; i < 3; i++) {
-        clients.connect("POST /v3/kv/put HTTP/1.1\r\nHost: a\r\nContent-Length: " + LARGE_BYTES + "\r\n\r\n{");
-      }
-      await("each has been started", () -> cluster.server().node().calls().running().count() == 6);
+      clients.connect(post + json);
+      await("the first has its turn", () -> memory.usedBytes() >= pressure + 2L * LARGE_BYTES);
+      Socket second = clients.connect(post + json);
+      clients.connect(post + json);
+      await("the others wait", () -> waitingForMemory() == 2);
+      second.close();
+      await("the cancelled one has left", () -> waitingForMemory() == 1);
+    } finally {
+      await("the last one has left", () -> waitingForMemory() == 0);
+      memory.give(pressure);
     }
+    cluster.leaderLoops.release();
     awaitNothingLeft();
   }
 }

@@ -146,7 +146,7 @@ public final class TwoMembers {
       Lifetime lifetime = new Lifetime(follower().memory(), 1);
       occupants.add(lifetime);
       Caller caller = new Caller(null, null, "192.0.2." + i + ":1", Runnable::run).with(lifetime);
-      assertThat(lifetime.limitBy(follower().fairness().memory().open(caller.client()))).isTrue();
+      lifetime.countFor(follower().fairness().memory().open(caller.client()));
       call.accept(caller, new UnreadReply(lifetime));
     }
     followerLoops.awaitBatch("raft");

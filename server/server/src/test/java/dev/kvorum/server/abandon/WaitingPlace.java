@@ -45,7 +45,6 @@ enum WaitingPlace {
   APPLY,
   MEMORY,
   WORKERS,
-  LARGE_READS,
   PASSWORDS,
   LEASE_CALL_TO_THE_LEADER,
   LOCK_QUEUE,
@@ -106,7 +105,6 @@ enum WaitingPlace {
         cluster.followerLoops.stallPools();
         occupyWithReads(cluster, 0, 0, 8);
       }
-      case LARGE_READS -> occupyWithReads(cluster, 3, 900_000, 8);
       case PASSWORDS -> {
         cluster.followerLoops.stallPools();
         AuthRequest.UserAdd user = new AuthRequest.UserAdd("other", "password", null, "");
@@ -151,7 +149,6 @@ enum WaitingPlace {
                   call("v3electionpb.Election/Leader", "name: 'a'"),
                   call("v3electionpb.Election/Observe", "name: 'a'")));
       case MEMORY, WORKERS -> reads(true);
-      case LARGE_READS -> reads(true).subList(0, 1);
       case PASSWORDS ->
           List.of(
               call("Auth/UserAdd", "name: 'a' password: 'b'"),

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.GrpcCode;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import java.util.Arrays;
 import java.util.List;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /// Windows and back-pressure in both directions.
 class FlowControlTest {
+  private static final int CONNECTION_WINDOW_BYTES = 16 << 20;
   private static final int WINDOW_BYTES = 64 * 1024;
 
   @AutoClose private final TestConnection client = new TestConnection();
@@ -26,13 +29,6 @@ class FlowControlTest {
 
   private List<String> dataFrames() {
     return client.read().stream().filter(frame -> frame.contains("DATA")).toList();
-  }
-
-  private void serveSmallRequest(int stream) {
-    RecordedCall served = client.call(stream).request(1);
-    client.data(stream, message(0, bytes(500)), true);
-    served.call.close(GrpcCode.OK, "");
-    client.read();
   }
 
   @Test
@@ -135,32 +131,33 @@ class FlowControlTest {
   }
 
   @Test
-  void theConnectionsWindowStaysSmallForSmallRequestsOneAfterTheOther() {
-    for (int stream = 1; stream < 2_000; stream += 2) {
-      serveSmallRequest(stream);
-      assertThat(client.window).isBetween(48_000L, 70_000L);
+  void theConnectionsWindowIsOpenFromTheStartAndIsRefilled() {
+    assertThat(client.window).isEqualTo(CONNECTION_WINDOW_BYTES);
+    RecordedCall served = client.call(1);
+    for (int sent = 0; sent < CONNECTION_WINDOW_BYTES / 4; sent += 16_384) {
+      assertThat(client.window).isEqualTo(CONNECTION_WINDOW_BYTES - sent);
+      served.request(1);
+      client.data(1, message(0, bytes(16_384 - 5)), false);
+      client.read();
     }
+    assertThat(client.window).isEqualTo(CONNECTION_WINDOW_BYTES);
   }
 
   @Test
-  void theConnectionsWindowKeepsRoomForAllRequestsThatHaveRunAtOnce() {
-    for (int stream = 1; stream < 40; stream += 2) {
-      client.call(stream).request(1);
-      client.data(stream, message(0, bytes(10_000)), true);
-    }
-    client.calls.forEach(served -> served.call.close(GrpcCode.OK, ""));
-    for (int stream = 41; stream < 2_000; stream += 2) {
-      serveSmallRequest(stream);
-      assertThat(client.window).isGreaterThan(20 * 10_000);
-    }
-  }
+  void aDataFrameIsPassedOnWhileItArrives() {
+    RecordedCall served = client.call(1).request(2);
+    byte[] message = message(0, bytes(10_000));
+    ByteBuf frame = Unpooled.buffer().writeMedium(message.length).writeShort(1).writeInt(1).writeBytes(message);
+    client.channel.writeInbound(frame.readBytes(6_000));
+    assertThat(served.call.account().requestBytes()).isEqualTo(6_000 - 9 - 5);
+    client.channel.writeInbound(frame.readBytes(1));
+    assertThat(served.events).isEmpty();
 
-  @Test
-  void theFirstFrameOfALargeRequestOpensTheConnectionsWindowForTheRest() {
-    client.call(1).request(1);
-    client.data(1, Arrays.copyOf(message(0, bytes(TestConnection.MESSAGE_BYTES_MAX)), 16_384), false);
-    client.read();
-    assertThat(client.window).isGreaterThan(TestConnection.MESSAGE_BYTES_MAX);
+    client.channel.writeInbound(frame);
+    client.ping();
+    assertThat(served.events).containsExactly("10000 bytes", "half-close");
+    assertThat(served.lastMessage).isEqualTo(bytes(10_000));
+    assertThat(client.read()).containsExactly("PING ACK");
   }
 
   @Test
@@ -180,9 +177,9 @@ class FlowControlTest {
     }
     assertThat(client.memory.usedBytes()).isBetween(800_000L, (long) TestConnection.BUDGET_BYTES);
     assertThat(client.read()).contains("39 RESET ENHANCE_YOUR_CALM").doesNotContain("1 RESET ENHANCE_YOUR_CALM");
-    // The last refill came after 14 of the 20 streams. A stream without data counts with 1 KiB.
-    long refilled = 65_535 + 2 * (14 * WINDOW_BYTES + 6 * 1024);
-    assertThat(client.window).as("unread streams block no other").isEqualTo(refilled - 6 * WINDOW_BYTES);
+    assertThat(client.window)
+        .as("unread streams block no other")
+        .isEqualTo(CONNECTION_WINDOW_BYTES - 20 * WINDOW_BYTES);
   }
 
   @Test

@@ -3,9 +3,11 @@ package dev.kvorum.server.front;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.node.call.CallListener;
 import dev.kvorum.server.http.HttpDeadlines;
 import dev.kvorum.server.http.HttpExchange;
 import dev.kvorum.server.http.HttpFront;
+import dev.kvorum.server.net.SpillFile;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -32,6 +34,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// A client of a [Front] without a socket or a real clock. It describes each frame of the server in one line of text.
 final class TestConnection implements AutoCloseable {
@@ -69,8 +73,19 @@ final class TestConnection implements AutoCloseable {
   }
 
   TestConnection(GrpcLimits limits, boolean alsoHttp) {
+    this(limits, alsoHttp, SpillFile::inTemporaryDirectory, call -> {});
+  }
+
+  /// @param onStart runs first for each call
+  TestConnection(
+      GrpcLimits limits, boolean alsoHttp, Function<MemoryBudget, SpillFile> newFile, Consumer<GrpcCall> onStart) {
     channel.freezeTime();
-    front = new Front(call -> RecordedCall.addTo(calls, call), limits, memory);
+    Function<GrpcCall, CallListener> start =
+        call -> {
+          onStart.accept(call);
+          return RecordedCall.addTo(calls, call);
+        };
+    front = new Front(start, limits, memory, newFile.apply(memory));
     if (alsoHttp) {
       front.serveGrpcAndHttp(channel.pipeline(), new HttpFront(exchanges::add, memory, HttpDeadlines.OF_CLIENTS));
     } else {

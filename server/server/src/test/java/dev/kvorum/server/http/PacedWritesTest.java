@@ -10,6 +10,7 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -29,13 +30,17 @@ class PacedWritesTest {
                 context.flush();
               }
             }
-          },
-          new PacedWrites());
+          });
+
+  private ByteBuf part(int number) {
+    return Unpooled.wrappedBuffer(new byte[LargePiece.PART_BYTES]).setByte(0, number);
+  }
 
   @BeforeEach
   void writeALargeResponse() {
+    channel.pipeline().addLast(new PacedWrites(channel));
     for (int i = 0; i < PARTS; i++) {
-      parts.add(Unpooled.wrappedBuffer(new byte[LargePiece.PART_BYTES]).setByte(0, i));
+      parts.add(part(i));
       writes.add(channel.write(parts.getLast()));
     }
     channel.flush();
@@ -49,7 +54,8 @@ class PacedWritesTest {
     isReading = true;
     channel.flush();
     channel.runPendingTasks();
-    assertThat(channel.outboundMessages()).containsExactlyElementsOf(parts);
+    assertThat(channel.outboundMessages())
+        .containsExactly(IntStream.range(0, PARTS).mapToObj(this::part).toArray());
     assertThat(writes).allMatch(ChannelFuture::isSuccess);
     assertThat(channel.isWritable()).isTrue();
   }

@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.member.request.Caller;
-import dev.kvorum.member.request.FairSlots;
 import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.MemoryGate;
 import dev.kvorum.member.request.MemoryPlan.Part;
-import dev.kvorum.member.request.Resource;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
@@ -112,9 +111,9 @@ class LoopConnectionsTest {
     Client paused = new Client(0);
     paused.leaveUnread(1 << 20);
     Fairness fairness = new Fairness(true, RealWorld.create(1).clock(), memory);
-    FairSlots slots = new FairSlots(fairness, Resource.MEMORY, () -> 0, 10);
+    MemoryGate gate = new MemoryGate(fairness, 8, 0);
     Consumer<String> readOf =
-        remote -> memory.await(slots, new Caller(null, null, remote, Runnable::run), 1, 1, _ -> {}, _ -> {});
+        remote -> gate.await(new Caller(null, null, remote, Runnable::run), memory.limitBytes(), _ -> {}, _ -> {});
     Runnable pause = () -> IntStream.range(0, 20).forEach(_ -> check());
 
     readOf.accept(RemoteAddress.text(paused.address));
@@ -148,7 +147,7 @@ class LoopConnectionsTest {
   @Test
   void connectionsAreLimitedByThePlanAndMonitoringGetsInAnyway() {
     MemoryBudget small = new MemoryBudget(80 * 1024);
-    ClientMemory connections = new ClientMemory(small);
+    ClientMemory connections = new ClientMemory(small, SpillFile.inTemporaryDirectory(small));
     List<EmbeddedChannel> channels = new ArrayList<>();
     do {
       channels.add(new EmbeddedChannel());

@@ -7,7 +7,6 @@ import dev.kvorum.member.Member;
 import dev.kvorum.member.request.ClientId;
 import dev.kvorum.member.request.Lifetime;
 import dev.kvorum.member.request.MemoryBudget;
-import dev.kvorum.member.request.MemoryShares;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.rpc.DamageGuard;
 import dev.kvorum.sim.cluster.Cluster;
@@ -114,8 +113,8 @@ final class Caller {
       // A response is far smaller than the fixed charge of a call, so it needs a larger factor.
       Lifetime lifetime = new Lifetime(member.memory(), weight == 1 ? 1 : weight * 16);
       endLifetime = () -> cluster.admissionJudge().end(node, member, host, lifetime);
-      MemoryShares.Share share = member.fairness().memory().open(client());
-      if (lifetime.limitBy(share) && lifetime.tryCharge(CALL_BYTES * weight, false)) {
+      lifetime.countFor(member.fairness().memory().open(client()));
+      if (lifetime.tryCharge(CALL_BYTES * weight, false)) {
         var from = new dev.kvorum.member.request.Caller(null, null, remote, task -> front(host, task));
         question.ask(member, from.with(lifetime).as(cluster.login()), this);
       } else {

@@ -1,0 +1,216 @@
+package dev.kvorum.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.kvorum.api.etcdserverpb.KVGrpc;
+import dev.kvorum.api.etcdserverpb.RangeRequest;
+import dev.kvorum.api.etcdserverpb.RangeResponse;
+import dev.kvorum.env.Bytes;
+import dev.kvorum.env.Failpoints;
+import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.Protection;
+import dev.kvorum.testing.Await;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A client's pace holds nothing that another client waits for, and the slow client loses nothing.
+class SlowReadersTest {
+  private static final int KEYS = 8;
+  private static final int VALUE_BYTES = 900_000;
+  private static final RangeRequest LIST =
+      RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).setRangeEnd(ByteString.copyFromUtf8("l")).build();
+  private static final RangeRequest GET = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k0")).build();
+
+  @TempDir Path directory;
+  private EtcdServer server;
+  private MemoryBudget memory;
+  private final List<ManagedChannel> channels = new ArrayList<>();
+  private final List<Socket> sockets = new ArrayList<>();
+
+  private void start(long budgetBytes) throws Exception {
+    memory = new MemoryBudget(budgetBytes);
+    SharedResources shared = SharedResources.create(memory, Failpoints.NONE);
+    server = TestServer.start(TestServer.config(directory), shared, TimeUnit.MINUTES.toNanos(1));
+    for (int i = 0; i < KEYS; i++) {
+      TestServer.put(server.member(), Bytes.utf8("k" + i), Bytes.wrap(value(i)));
+    }
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    for (ManagedChannel channel : channels) {
+      channel.shutdownNow().awaitTermination(30, TimeUnit.SECONDS);
+    }
+    for (Socket socket : sockets) {
+      socket.close();
+    }
+    Await.until("nothing counts as a connection", () -> memory.connectionBytes() == 0);
+    TestServer.stopWhenIdle(server);
+  }
+
+  private static byte[] value(int number) {
+    byte[] bytes = new byte[VALUE_BYTES];
+    new SplittableRandom(number).nextBytes(bytes);
+    return bytes;
+  }
+
+  private static void assertHasValues(RangeResponse response, int count) {
+    assertThat(response.getKvsCount()).isEqualTo(count);
+    for (int i = 0; i < count; i++) {
+      assertThat(response.getKvs(i).getValue().equals(ByteString.copyFrom(value(i)))).as("value " + i).isTrue();
+    }
+  }
+
+  private ManagedChannel channel() {
+    channels.add(
+        NettyChannelBuilder.forAddress(server.clientAddresses().getFirst())
+            .usePlaintext()
+            .flowControlWindow(64 * 1024)
+            .maxInboundMessageSize(Integer.MAX_VALUE)
+            .build());
+    return channels.getLast();
+  }
+
+  private RangeResponse readAtOnce(RangeRequest request) {
+    return KVGrpc.newBlockingStub(channel()).withDeadlineAfter(20, TimeUnit.SECONDS).range(request);
+  }
+
+  /// Starts calls on a connection each, and returns when all responses have begun.
+  private List<UnreadRange> beginUnread(int count, RangeRequest request) throws Exception {
+    List<UnreadRange> all = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      all.add(new UnreadRange(channel(), request));
+    }
+    for (UnreadRange each : all) {
+      each.begun.get(20, TimeUnit.SECONDS);
+    }
+    return all;
+  }
+
+  @Test
+  void withRoomInTheBudgetNoProtectionActs() throws Exception {
+    start(256 << 20);
+    List<UnreadRange> slow = beginUnread(20, LIST);
+
+    assertHasValues(readAtOnce(LIST), KEYS);
+    assertHasValues(slow.getLast().read(), KEYS);
+    assertThat(Protection.values()).allMatch(each -> memory.actions(each) == 0);
+  }
+
+  @Test
+  void unreadListsAndValuesOfSeveralBudgetsDelayNoFastList() throws Exception {
+    start(24 << 20);
+    List<UnreadRange> lists = beginUnread(20, LIST);
+    List<UnreadRange> gets = beginUnread(40, GET);
+
+    assertHasValues(readAtOnce(LIST), KEYS);
+    for (UnreadRange each : lists) {
+      assertHasValues(each.read(), KEYS);
+    }
+    for (UnreadRange each : gets) {
+      assertHasValues(each.read(), 1);
+    }
+    assertThat(memory.actions(Protection.SPILL)).isPositive();
+    assertThat(memory.closedConnections()).isZero();
+  }
+
+  @Test
+  void unreadJsonListsOfSeveralBudgetsDelayNoFastList() throws Exception {
+    start(24 << 20);
+    for (int i = 0; i < 16; i++) {
+      post("/v3/kv/range", "{\"key\":\"aw==\",\"range_end\":\"bA==\"}");
+    }
+    Await.until("output is spilled", () -> memory.actions(Protection.SPILL) > 0);
+
+    assertHasValues(readAtOnce(LIST), KEYS);
+    for (Socket each : sockets) {
+      String response = response(each);
+      assertThat(response.endsWith("\"count\":\"8\"}")).isTrue();
+      for (int i = 0; i < KEYS; i++) {
+        assertThat(response.contains(Base64.getEncoder().encodeToString(value(i)))).as("value " + i).isTrue();
+      }
+    }
+    assertThat(memory.closedConnections()).isZero();
+  }
+
+  @Test
+  void aJsonPutUnderPressureIsStoredWhole() throws Exception {
+    start(24 << 20);
+    memory.force(memory.limitBytes());
+    String encoded = Base64.getEncoder().encodeToString(value(9));
+    Socket put = post("/v3/kv/put", "{\"value\":\"" + encoded + "\",\"key\":\"azA=\"}");
+    assertThat(response(put)).startsWith("HTTP/1.0 200");
+    memory.give(memory.limitBytes());
+
+    assertThat(readAtOnce(GET).getKvs(0).getValue().equals(ByteString.copyFrom(value(9)))).isTrue();
+    assertThat(memory.actions(Protection.SPILL)).isOne();
+  }
+
+  /// With HTTP/1.0, the response is not cut into chunks.
+  private Socket post(String path, String body) throws IOException {
+    Socket socket = new Socket();
+    sockets.add(socket);
+    socket.setReceiveBufferSize(16 * 1024);
+    socket.setSoTimeout(20_000);
+    socket.connect(server.clientAddresses().getFirst());
+    String request = "POST " + path + " HTTP/1.0\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
+    socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+    return socket;
+  }
+
+  private static String response(Socket socket) throws IOException {
+    return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+  }
+
+  private static final class UnreadRange extends ClientCall.Listener<RangeResponse> {
+    final CompletableFuture<Void> begun = new CompletableFuture<>();
+    private final CompletableFuture<RangeResponse> answer = new CompletableFuture<>();
+    private final ClientCall<RangeRequest, RangeResponse> call;
+
+    UnreadRange(ManagedChannel channel, RangeRequest request) {
+      call = channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+      call.start(this, new Metadata());
+      call.sendMessage(request);
+      call.halfClose();
+    }
+
+    RangeResponse read() throws Exception {
+      call.request(2);
+      return answer.get(20, TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void onHeaders(Metadata headers) {
+      begun.complete(null);
+    }
+
+    @Override
+    public void onMessage(RangeResponse message) {
+      answer.complete(message);
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+      begun.completeExceptionally(status.asRuntimeException());
+      answer.completeExceptionally(status.asRuntimeException());
+    }
+  }
+}
