@@ -45,7 +45,8 @@ final class ChunkMemory {
       caller.lifetime().refundAnswer(); // or one turn at the gate would last for the whole response
     }
     isWaiting = true;
-    boolean hasRoom = answers.tryChargeChunk(caller, size, () -> endWait(null, afterWait), why -> endWait(why, afterWait));
+    boolean hasRoom =
+        answers.tryChargeChunk(caller, size, () -> endWait(null, afterWait), why -> endWait(why, afterWait));
     wasDropped = !hasRoom;
     if (hasRoom) {
       isWaiting = false;

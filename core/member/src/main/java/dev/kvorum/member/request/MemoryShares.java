@@ -2,8 +2,8 @@ package dev.kvorum.member.request;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Tells which connections hold little of the [MemoryBudget]. Under pressure, their requests and responses still pass at
-/// once. Any thread.
+/// Tells which connections hold little of the [MemoryBudget]. Under pressure, their requests and responses still pass
+/// at once. Any thread.
 ///
 /// What is taken while three quarters of the budget are free is not recorded, so ordinary load does not pay for it.
 public final class MemoryShares {

@@ -103,7 +103,7 @@ final class GatewayRequests implements HttpExchange.BodyReader {
       isArriving = true;
       account.nextRequest();
     }
-    long bytes = values.heldBytes() + piece.readableBytes();
+    long bytes = (long) values.heldBytes() + piece.readableBytes();
     if (!account.requestGrewTo(bytes)) {
       stop();
     } else if (spilled == null && account.isWaiting() && bytes > CallAccount.KEPT_BYTES) {
@@ -143,7 +143,7 @@ final class GatewayRequests implements HttpExchange.BodyReader {
     if (rest == null) {
       deliver();
     } else if (!done) {
-      receiver.awaitRoom(values.heldBytes() + rest.size(), () -> rest.read(this::readSpilled));
+      receiver.awaitRoom((long) values.heldBytes() + rest.size(), () -> rest.read(this::readSpilled));
     }
   }
 

@@ -57,7 +57,8 @@ final class PacedWrites extends ChannelOutboundHandlerAdapter implements MemoryH
   @Override
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
     ByteBuf bytes = (ByteBuf) message;
-    if (waiting.isEmpty() && hasRoom() && (bytes.readableBytes() <= SMALL_PART_BYTES || !isMemoryShort.getAsBoolean())) {
+    boolean mayPassWhole = bytes.readableBytes() <= SMALL_PART_BYTES || !isMemoryShort.getAsBoolean();
+    if (waiting.isEmpty() && hasRoom() && mayPassWhole) {
       pass(context, bytes, promise);
       return;
     }

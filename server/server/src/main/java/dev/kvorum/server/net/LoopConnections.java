@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
 
 /// The client connections of one event loop. Owned by that loop.
 ///
-/// Under pressure, it moves the bytes that wait for slow clients to the [SpillFile]. If memory is still short, it closes
-/// the connections that hold most and move least. Clients treat that as "unavailable": they reconnect, and resume their
-/// watches.
+/// Under pressure, it moves the bytes that wait for slow clients to the [SpillFile]. If memory is still short, it
+/// closes the connections that hold most and move least. Clients treat that as "unavailable": they reconnect, and
+/// resume their watches.
 ///
 /// There are two kinds of shortage:
 ///
@@ -101,7 +101,8 @@ final class LoopConnections {
   private void scheduleCheck() {
     if (nextCheck == null && !open.isEmpty()) {
       bufferedBytesMax = memory.share(Part.CONNECTION_BUFFERS) / loops;
-      nextCheck = loop.schedule(this::check, memory.isUnderPressure() ? SPILL_NANOS : CHECK_NANOS, TimeUnit.NANOSECONDS);
+      long nanos = memory.isUnderPressure() ? SPILL_NANOS : CHECK_NANOS;
+      nextCheck = loop.schedule(this::check, nanos, TimeUnit.NANOSECONDS);
     }
   }
 
@@ -113,7 +114,11 @@ final class LoopConnections {
     }
     if (memory.isUnderPressure() || memory.hasWaiters()) {
       // A client that waits only for its own output gains nothing, and could keep the disk busy.
-      open.stream().filter(each -> !memory.hasWaiters() || delaysOthers(each)).toList().forEach(ConnectionMemory::spill);
+      for (ConnectionMemory each : List.copyOf(open)) {
+        if (!memory.hasWaiters() || delaysOthers(each)) {
+          each.spill();
+        }
+      }
     }
     boolean isRefusing = now() - shortUntilNanos < 0;
     if (isRefusing || memory.hasWaiters()) {

@@ -80,7 +80,8 @@ final class TemporaryFile {
       Path path = Files.createTempFile(directory, "spill-", ".tmp");
       try {
         channel =
-            FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
+            FileChannel.open(
+                path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
       } catch (IOException e) {
         Files.deleteIfExists(path);
         throw e;
