@@ -39,7 +39,8 @@ record Options(
     BACKUP(new Backups(FaultyFileStore::create), 3, 100, "random revisions are restored from an encrypted directory"),
     BACKUP_S3(new Backups(FaultyS3Store::new), 3, 100, "the same from an S3 server, without encryption"),
     HEALING(new Healing(), 3, 30, "with --self-heal, data is deleted, damaged or replaced by an old backup"),
-    PRESSURE(new Pressure(), 3, 20, "small members meet stalled clients, large values, a slow follower, a slow store"),
+    PRESSURE(new Pressure(false), 3, 20, "small members meet stalled clients, large values, a slow follower and store"),
+    FULL_TMP(new Pressure(true), 3, 20, "the same, and the disk of their temporary files is full; needs root"),
     PARTITIONS(new Partitions(), 3, 21, "the leader's network fails, both ways, one way, or again and again"),
     CLIENTS(new Clients(false), 3, 20, "members are killed and stand still while our Java client is in use"),
     CUTS(new Clients(true), 3, 30, "the same, and they are cut off from each other, too"),
@@ -122,7 +123,7 @@ record Options(
     List<Program> sides = new ArrayList<>(List.of(server));
     boolean needsKvorum =
         kind == Kind.HEALING
-            || kind == Kind.PRESSURE
+            || kind.trial instanceof Pressure
             || kind.trial instanceof Backups
             || kind.trial instanceof Endurance;
     if (etcd != null && !kind.isMixed() && !needsKvorum) {

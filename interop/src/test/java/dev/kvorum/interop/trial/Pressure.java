@@ -6,14 +6,20 @@ import dev.kvorum.rig.TlsFiles;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.testing.Await;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /// Three members with little memory meet stalled clients, large values, a slow follower and a hanging backup store.
 /// Each of the consecutive seeds draws a [PressureMix] for one [PressureRun], and prints one line.
-final class Pressure implements Trial {
+///
+/// @param hasFullDisk whether the members' temporary files are on a full file system
+record Pressure(boolean hasFullDisk) implements Trial {
+  private static final int FULL_DISK_BYTES = 1 << 20;
+
   @Override
   public String run(Stage stage) throws IOException, InterruptedException {
     if (stage.members() != 3) {
@@ -21,9 +27,16 @@ final class Pressure implements Trial {
     }
     TlsFiles certificate = TlsFiles.selfSigned(stage.directory());
     List<Long> failed = new ArrayList<>();
-    for (int i = 0; i < stage.times(); i++) {
-      if (!passes(stage, stage.seed() + i, certificate)) {
-        failed.add(stage.seed() + i);
+    Path full = hasFullDisk ? mountFullDisk(stage.directory().resolve("full")) : null;
+    try {
+      for (int i = 0; i < stage.times(); i++) {
+        if (!passes(stage, stage.seed() + i, certificate, full)) {
+          failed.add(stage.seed() + i);
+        }
+      }
+    } finally {
+      if (full != null) {
+        Commands.run("umount", full.toString());
       }
     }
     if (!failed.isEmpty()) {
@@ -33,14 +46,21 @@ final class Pressure implements Trial {
         .formatted(stage.times(), WellBehavedClient.STEP_LIMIT.toSeconds());
   }
 
-  private static boolean passes(Stage stage, long seed, TlsFiles certificate)
+  private static Path mountFullDisk(Path directory) throws IOException {
+    Files.createDirectory(directory);
+    Commands.run("mount", "-t", "tmpfs", "-o", "size=" + FULL_DISK_BYTES, "tmpfs", directory.toString());
+    Files.write(directory.resolve("filler"), new byte[FULL_DISK_BYTES]);
+    return directory;
+  }
+
+  private static boolean passes(Stage stage, long seed, TlsFiles certificate, @Nullable Path temporary)
       throws IOException, InterruptedException {
     PressureMix mix = PressureMix.draw(seed, stage.conditions());
     Path directory = stage.directory().resolve("seed-" + seed);
     long begun = System.nanoTime();
     String result;
     boolean isWell = false;
-    try (PressureRun run = new PressureRun(mix, directory, certificate)) {
+    try (PressureRun run = new PressureRun(mix, directory, certificate, temporary)) {
       try {
         result = run.run(stage.programs(), new SplittableRandom(seed));
         isWell = true;

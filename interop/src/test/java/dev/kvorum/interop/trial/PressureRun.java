@@ -46,6 +46,7 @@ final class PressureRun implements AutoCloseable {
   private final PressureMix mix;
   private final @Nullable FaultyStore store;
   private final TlsFiles certificate;
+  private final @Nullable Path temporary;
   private final Cluster cluster;
   /// Where the stalled and the well-behaved clients connect. All other clients use the plain port, because the
   /// trial's JVM encrypts too slowly for their large values.
@@ -65,7 +66,10 @@ final class PressureRun implements AutoCloseable {
     }
   }
 
-  PressureRun(PressureMix mix, Path directory, TlsFiles certificate) throws IOException, InterruptedException {
+  /// @param temporary the directory for the members' temporary files; null for their default
+  PressureRun(PressureMix mix, Path directory, TlsFiles certificate, @Nullable Path temporary)
+      throws IOException, InterruptedException {
+    this.temporary = temporary;
     this.mix = mix;
     this.certificate = certificate;
     Path objects = directory.resolve("store");
@@ -123,6 +127,9 @@ final class PressureRun implements AutoCloseable {
 
   private void prepare(Node node) {
     node.peerRelay();
+    if (temporary != null) {
+      node.setVariable("TMPDIR", temporary.toString());
+    }
     ports.put(node, node.listenPort());
     if (mix.hasTls()) {
       node.addFlags(certificate.flags("--"));

@@ -59,13 +59,14 @@ public final class ClientServices {
     this.front = new Front(node.calls()::start, limits, member.memory(), spillFile(member));
   }
 
-  /// The data directory is writable, is rarely in memory, and is where the operator expects the clients' data. An
-  /// embedded member may have none.
+  /// The data directory is the default, because it is writable, is rarely in memory, and is where the operator expects
+  /// the clients' data. An embedded member may have none.
   private static SpillFile spillFile(Member member) {
     Path directory = member.config().dataDir();
-    return Files.isDirectory(directory)
-        ? new SpillFile(directory, member.memory(), member.config().raft().electionNanos())
-        : SpillFile.inTemporaryDirectory(member.memory());
+    boolean isDefault = System.getenv().getOrDefault("TMPDIR", "").isEmpty() && Files.isDirectory(directory);
+    return new SpillFile(
+        isDefault ? directory : SpillFile.temporaryDirectory(), member.memory(),
+        member.config().raft().electionNanos());
   }
 
   /// Serves `pages` while there is no node.

@@ -28,6 +28,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,10 +46,15 @@ class SlowReadersTest {
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final List<Socket> sockets = new ArrayList<>();
 
-  private void start(long budgetBytes) throws Exception {
+  @BeforeEach
+  void start() throws Exception {
+    start("small", 24 << 20);
+  }
+
+  private void start(String name, long budgetBytes) throws Exception {
     memory = new MemoryBudget(budgetBytes);
     SharedResources shared = SharedResources.create(memory, Failpoints.NONE);
-    server = TestServer.start(TestServer.config(directory), shared, TimeUnit.MINUTES.toNanos(1));
+    server = TestServer.start(TestServer.config(directory.resolve(name)), shared, TimeUnit.MINUTES.toNanos(1));
     for (int i = 0; i < KEYS; i++) {
       TestServer.put(server.member(), Bytes.utf8("k" + i), Bytes.wrap(value(i)));
     }
@@ -107,7 +113,8 @@ class SlowReadersTest {
 
   @Test
   void withRoomInTheBudgetNoProtectionActs() throws Exception {
-    start(256 << 20);
+    stop();
+    start("large", 256 << 20);
     List<UnreadRange> slow = beginUnread(20, LIST);
 
     assertHasValues(readAtOnce(LIST), KEYS);
@@ -117,7 +124,6 @@ class SlowReadersTest {
 
   @Test
   void unreadListsAndValuesOfSeveralBudgetsDelayNoFastList() throws Exception {
-    start(24 << 20);
     List<UnreadRange> lists = beginUnread(20, LIST);
     List<UnreadRange> gets = beginUnread(40, GET);
 
@@ -134,7 +140,6 @@ class SlowReadersTest {
 
   @Test
   void unreadJsonListsOfSeveralBudgetsDelayNoFastList() throws Exception {
-    start(24 << 20);
     for (int i = 0; i < 16; i++) {
       post("/v3/kv/range", "{\"key\":\"aw==\",\"range_end\":\"bA==\"}");
     }
@@ -153,7 +158,6 @@ class SlowReadersTest {
 
   @Test
   void aJsonPutUnderPressureIsStoredWhole() throws Exception {
-    start(24 << 20);
     memory.force(memory.limitBytes());
     String encoded = Base64.getEncoder().encodeToString(value(9));
     Socket put = post("/v3/kv/put", "{\"value\":\"" + encoded + "\",\"key\":\"azA=\"}");

@@ -27,7 +27,7 @@ public final class AnswerMemory {
   /// The most that the chunks of one response take at a time, unless a single record is larger.
   public static final long CHUNKS_BYTES = CHUNK_COPIES * CHUNK_BYTES_MAX;
 
-  private static final int ASSURED_PARTS = 4;
+  private static final int ASSURED_PARTS = 6;
   private static final int CEILING_QUARTERS = 2;
 
   private final MemoryBudget memory;
@@ -59,7 +59,7 @@ public final class AnswerMemory {
     if (bytes <= Math.max(SMALL_BYTES, reserved + reserved / 8)) {
       return true;
     }
-    if (lifetime.hasRoomFor(bytes - reserved)) {
+    if (lifetime.hasRoomForAnswer(bytes - reserved)) {
       lifetime.chargeAnswer(bytes, () -> {});
       return true;
     }
@@ -70,7 +70,7 @@ public final class AnswerMemory {
 
   /// Whether such a response would keep all other waiting reads from their memory.
   public boolean isLarge(Caller caller, long answerBytes) {
-    return caller.lifetime().costOfAnswer(answerBytes) > memory.share(Part.REQUESTS) / ASSURED_PARTS / 5 * 4;
+    return caller.lifetime().costOfAnswer(answerBytes) > memory.share(Part.REQUESTS) / ASSURED_PARTS;
   }
 
   /// The size for the next chunk of a large response. It shrinks as the budget fills, so that hundreds of slow readers

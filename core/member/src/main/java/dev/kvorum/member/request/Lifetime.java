@@ -87,16 +87,25 @@ public final class Lifetime {
     ofClient.add(chargedBytes.get());
   }
 
-  /// Whether `bytes` more may be charged without a wait. That is so up to half of the budget, or up to seven eighths
-  /// for a quiet connection.
-  public boolean hasRoomFor(long bytes) {
+  /// Whether `bytes` more of a request may be charged without a wait. That is so up to half of the budget, or up to
+  /// seven eighths for a quiet connection.
+  public boolean hasRoomForRequest(long bytes) {
+    return hasRoom(bytes, 7);
+  }
+
+  /// The same for a response, up to three quarters. With the waiting responses, that leaves room for new calls.
+  public boolean hasRoomForAnswer(long bytes) {
+    return hasRoom(bytes, 6);
+  }
+
+  private boolean hasRoom(long bytes, int quietEighths) {
     if (budget == null) {
       return true;
     }
     long used = budget.usedBytes() + bytes;
     long limit = budget.limitBytes();
     MemoryShares.Share own = share;
-    return used <= limit / 2 || used <= limit / 8 * 7 && own != null && own.isQuietWith(bytes);
+    return used <= limit / 2 || used <= limit / 8 * quietEighths && own != null && own.isQuietWith(bytes);
   }
 
   /// Charges bytes that have found room. For a holder.

@@ -91,7 +91,7 @@ public final class CallAccount {
       queue = requests;
       client = owner;
       lifetime.countFor(requests.shares().open(owner));
-      if (exhausted || !lifetime.hasRoomFor(0)) {
+      if (exhausted || !lifetime.hasRoomForRequest(0)) {
         beginWait();
       }
     }
@@ -211,7 +211,7 @@ public final class CallAccount {
     if (exhausted || due <= 0 || countsAsConnection && bytes <= KEPT_BYTES) {
       return !exhausted;
     }
-    if (mayWait() && costOfRequest(bytes) < budget.limitBytes() && (isWaiting || !lifetime.hasRoomFor(due))) {
+    if (mayWait() && costOfRequest(bytes) < budget.limitBytes() && (isWaiting || !lifetime.hasRoomForRequest(due))) {
       beginWait();
     } else if (!isClosed && lifetime.tryCharge(due, bytes > LARGE_MESSAGE_BYTES)) {
       chargedForRequest += due;

@@ -61,7 +61,12 @@ public final class SpillFile {
 
   /// For a process without a data directory.
   public static SpillFile inTemporaryDirectory(MemoryBudget memory) {
-    return new SpillFile(Path.of(System.getProperty("java.io.tmpdir")), memory, TimeUnit.SECONDS.toNanos(1));
+    return new SpillFile(temporaryDirectory(), memory, TimeUnit.SECONDS.toNanos(1));
+  }
+
+  /// The launcher sets it from `TMPDIR`.
+  public static Path temporaryDirectory() {
+    return Path.of(System.getProperty("java.io.tmpdir"));
   }
 
   /// Its thread exists only while there is work, so nothing has to end it.
