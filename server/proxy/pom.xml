@@ -22,6 +22,7 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -37,11 +38,6 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
-    </dependency>
-    <dependency>
-      <!-- for WaitingCall -->
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-core</artifactId>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

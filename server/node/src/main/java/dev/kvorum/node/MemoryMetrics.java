@@ -8,11 +8,21 @@ import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.Protection;
 
 /// What requests in flight hold of memory, as metrics. etcd has nothing like it; these names are ours.
-final class MemoryMetrics {
+public final class MemoryMetrics {
   private MemoryMetrics() {}
 
   static void addTo(MetricsRegistry registry, Member member) {
-    MemoryBudget memory = member.memory();
+    addBudgetTo(registry, member.memory());
+    registry
+        .gauge("kvorum_large_reads_running", "Large ranges being answered in pieces.")
+        .readFrom(member.kv()::largeReadsRunning);
+    registry
+        .gauge("kvorum_large_reads_waiting", "Large ranges waiting for their turn.")
+        .readFrom(member.kv()::largeReadsWaiting);
+  }
+
+  /// The metrics that a gRPC proxy has, too.
+  public static void addBudgetTo(MetricsRegistry registry, MemoryBudget memory) {
     registry
         .gauge("kvorum_memory_budget_limit_bytes", "Bytes of memory that requests in flight may take together.")
         .readFrom(memory::limitBytes);
@@ -28,12 +38,6 @@ final class MemoryMetrics {
     registry
         .counter("kvorum_memory_closed_connections_total", "Client connections closed because memory was short.")
         .readFrom(memory::closedConnections);
-    registry
-        .gauge("kvorum_large_reads_running", "Large ranges being answered in pieces.")
-        .readFrom(member.kv()::largeReadsRunning);
-    registry
-        .gauge("kvorum_large_reads_waiting", "Large ranges waiting for their turn.")
-        .readFrom(member.kv()::largeReadsWaiting);
     MetricFamily<Counter> actions =
         registry.counters("kvorum_protection_actions_total", "How often each protection has acted.", "protection");
     for (Protection protection : Protection.values()) {

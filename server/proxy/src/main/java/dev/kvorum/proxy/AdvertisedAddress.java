@@ -1,10 +1,10 @@
 package dev.kvorum.proxy;
 
+import dev.kvorum.api.Encoded;
 import dev.kvorum.api.etcdserverpb.Member;
 import dev.kvorum.api.etcdserverpb.MemberListResponse;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /// fail to connect.
 ///
 /// @param proxies supplies the current proxies
-record AdvertisedAddress(Consumer<Consumer<List<Member>>> proxies) implements ServerCallHandler<byte[], byte[]> {
+record AdvertisedAddress(Consumer<Consumer<List<Member>>> proxies) implements ServerCallAdapter.Handler {
   static final String METHOD = "etcdserverpb.Cluster/MemberList";
 
   private static final String DEFAULT_NAME = "localhost";
@@ -40,16 +40,16 @@ record AdvertisedAddress(Consumer<Consumer<List<Member>>> proxies) implements Se
   }
 
   @Override
-  public ServerCall.Listener<byte[]> startCall(ServerCall<byte[], byte[]> client, Metadata headers) {
+  public ServerCall.Listener<byte[]> startCall(ServerCallAdapter client, Metadata headers) {
     client.request(2);
     return new ServerCall.Listener<>() {
       @Override
       public void onHalfClose() {
         proxies.accept(
             all -> {
-              client.sendHeaders(new Metadata());
-              client.sendMessage(MemberListResponse.newBuilder().addAllMembers(all).build().toByteArray());
-              client.close(Status.OK, new Metadata());
+              MemberListResponse list = MemberListResponse.newBuilder().addAllMembers(all).build();
+              client.sendMessage(Encoded.wrap(list.toByteArray()));
+              client.close(Status.OK);
             });
       }
     };

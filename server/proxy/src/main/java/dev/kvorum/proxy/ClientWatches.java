@@ -13,34 +13,70 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// A client's stream of watches. Owned by the loop of [JoinedWatches].
 final class ClientWatches extends ServerCall.Listener<byte[]> {
+  /// Keeps the proxy from calling in a tight loop while members refuse it.
+  private static final long RESUME_MILLIS = 100;
+
   private final JoinedWatches watches;
   private final EventExecutor home;
-  private final ServerCall<byte[], byte[]> client;
+  private final ServerCallAdapter client;
   private final Metadata headers;
+  private final ClientMetadata metadata;
   private final RequestQueue requests;
+  private final WatchBacklog backlog;
   private final Map<Long, Follower> followers = new HashMap<>();
+  /// The followers without a source of events.
+  private final Set<Follower> suspended = new LinkedHashSet<>();
+  /// Null while all watches are shared.
+  private @Nullable UpstreamWatches upstream;
   private long nextId;
   /// Whether the next request waits until the client has read the pending responses.
   private boolean requestsWait;
+  private boolean wantsFragments;
+  private boolean isResumeDue;
   private boolean over;
 
-  ClientWatches(
-      JoinedWatches watches, EventExecutor home, ServerCall<byte[], byte[]> client, Metadata headers) {
+  ClientWatches(JoinedWatches watches, ServerCallAdapter client, Metadata headers) {
     this.watches = watches;
-    this.home = home;
+    this.home = watches.home();
     this.client = client;
     this.headers = headers;
+    this.metadata = ClientMetadata.of(headers);
+    this.backlog = new WatchBacklog(client, watches.memory().budget(), watches.slowWatchers());
     this.requests = new RequestQueue(() -> client.request(1), home, this::asked);
     home.execute(requests::read);
   }
 
   Metadata headers() {
     return headers;
+  }
+
+  ClientMetadata metadata() {
+    return metadata;
+  }
+
+  WatchBacklog backlog() {
+    return backlog;
+  }
+
+  boolean wantsFragments() {
+    return wantsFragments;
+  }
+
+  /// The stream for the watches that this client does not share.
+  UpstreamWatches upstream() {
+    if (upstream == null) {
+      upstream = new UpstreamWatches(watches, headers, this, () -> upstream = null);
+    }
+    return upstream;
   }
 
   boolean hidesCancelReason() {
@@ -55,7 +91,7 @@ final class ClientWatches extends ServerCall.Listener<byte[]> {
 
   void send(WatchResponse response) {
     if (!over) {
-      client.sendMessage(response.toByteArray());
+      backlog.fill(backlog.reserve(), response);
     }
   }
 
@@ -103,9 +139,10 @@ final class ClientWatches extends ServerCall.Listener<byte[]> {
       return;
     }
     long given = id == 0 ? freeId() : id;
-    Follower follower = new Follower(this, given);
+    Follower follower = new Follower(this, given, request);
     followers.put(given, follower);
-    watches.join(follower, request);
+    wantsFragments |= request.getFragment();
+    watches.route(follower);
   }
 
   private long freeId() {
@@ -116,62 +153,76 @@ final class ClientWatches extends ServerCall.Listener<byte[]> {
   }
 
   private void cancel(long id) {
-    Follower follower = followers.remove(id);
-    SharedWatch watch = follower == null ? null : follower.watch();
-    if (follower != null && watch != null) {
-      ResponseHeader header = watch.header();
-      follower.leave();
-      send(
-          WatchResponse.newBuilder()
-              .setHeader(header == null ? ResponseHeader.getDefaultInstance() : header)
-              .setWatchId(id)
-              .setCanceled(true)
-              .build());
+    Follower follower = followers.get(id);
+    if (follower != null) {
+      UpstreamWatch watch = follower.source();
+      ResponseHeader header = watch == null ? ResponseHeader.getDefaultInstance() : watch.header();
+      follower.cancelled(WatchResponse.newBuilder().setHeader(header).setCanceled(true).build());
     }
   }
 
-  /// The member has cancelled the watch.
-  void ended(long id) {
-    followers.remove(id);
+  void remove(Follower follower) {
+    followers.remove(follower.id());
+    suspended.remove(follower);
+    follower.end();
   }
 
   /// Each watch gets its own notification, because the watches use different upstream streams with different revisions.
   private void progress() {
-    for (Follower follower : followers.values()) {
-      SharedWatch watch = follower.watch();
-      if (watch != null) {
-        watch.askForProgress(follower);
-      }
+    followers.values().forEach(Follower::askForProgress);
+  }
+
+  /// Routes `follower` again, once the client is ready for events.
+  void resumeLater(Follower follower) {
+    suspended.add(follower);
+    if (client.isReady()) {
+      scheduleResume();
     }
+  }
+
+  private void scheduleResume() {
+    if (!isResumeDue && !suspended.isEmpty()) {
+      isResumeDue = true;
+      home.schedule(this::resume, RESUME_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void resume() {
+    isResumeDue = false;
+    List<Follower> due = List.copyOf(suspended);
+    suspended.clear();
+    due.forEach(watches::route);
   }
 
   void fail(Status why) {
     if (!over) {
       leave();
-      client.close(why, new Metadata());
+      client.close(why);
     }
   }
 
   private void leave() {
     over = true;
-    List.copyOf(followers.values()).forEach(Follower::leave);
-    followers.clear();
+    List.copyOf(followers.values()).forEach(this::remove);
+    backlog.close();
   }
 
   @Override
   public void onReady() {
-    home.execute(
-        () -> {
-          if (requestsWait && !over) {
-            readOn();
-          }
-          for (Follower follower : List.copyOf(followers.values())) {
-            SharedWatch watch = follower.watch();
-            if (watch != null) {
-              watch.ready();
-            }
-          }
-        });
+    home.execute(this::ready);
+  }
+
+  private void ready() {
+    if (!over) {
+      scheduleResume();
+      backlog.flush();
+      if (upstream != null) {
+        upstream.resume();
+      }
+      if (requestsWait) {
+        readOn();
+      }
+    }
   }
 
   @Override

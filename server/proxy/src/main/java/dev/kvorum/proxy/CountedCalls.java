@@ -10,18 +10,10 @@ import dev.kvorum.api.etcdserverpb.WatchGrpc;
 import dev.kvorum.node.call.CallObserver;
 import dev.kvorum.node.call.RpcMethod;
 import dev.kvorum.node.call.RpcMetrics;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.Metadata;
+import dev.kvorum.server.front.GrpcCall;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
-import io.grpc.Status;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -29,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /// Counts the proxy's calls, and optionally logs their outcomes. It never logs their content, which may include
 /// passwords.
-record CountedCalls(RpcMetrics counts, boolean logs) implements ServerInterceptor {
+record CountedCalls(RpcMetrics counts, boolean logs) {
   private static final Logger LOG = LoggerFactory.getLogger(CountedCalls.class);
 
   /// Only known methods are counted, because a client can send any name.
@@ -51,63 +43,33 @@ record CountedCalls(RpcMetrics counts, boolean logs) implements ServerIntercepto
     return new RpcMethod(method.getFullMethodName(), type);
   }
 
-  @Override
-  public <Q, A> ServerCall.Listener<Q> interceptCall(
-      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    RpcMethod method = COUNTED.get(call.getMethodDescriptor().getFullMethodName());
-    String version = RequestMetadata.asHeaders(headers).clientApiVersion();
-    CallObserver observer = method == null ? CallObserver.NONE : counts.started(method, version);
-    Counted<Q, A> counted = new Counted<>(call, observer);
-    return new SimpleForwardingServerCallListener<>(next.startCall(counted, headers)) {
-      @Override
-      public void onMessage(Q request) {
-        observer.received(((byte[]) request).length);
-        super.onMessage(request);
-      }
-
-      @Override
-      public void onCancel() {
-        counted.ended(Status.CANCELLED);
-        super.onCancel();
-      }
-    };
+  /// The observer must be told of the end once.
+  CallObserver observe(GrpcCall call) {
+    RpcMethod method = COUNTED.get(call.method());
+    CallObserver counter = method == null ? CallObserver.NONE : counts.started(method, call.clientApiVersion());
+    return logs ? new Logged(call.method(), counter, System.nanoTime()) : counter;
   }
 
-  private final class Counted<Q, A> extends SimpleForwardingServerCall<Q, A> {
-    private final CallObserver observer;
-    private final long begunNanos = System.nanoTime();
-    private final AtomicBoolean over = new AtomicBoolean();
-
-    Counted(ServerCall<Q, A> call, CallObserver observer) {
-      super(call);
-      this.observer = observer;
+  private record Logged(String method, CallObserver counter, long begunNanos) implements CallObserver {
+    @Override
+    public void received(int bytes) {
+      counter.received(bytes);
     }
 
     @Override
-    public void sendMessage(A answer) {
-      observer.sent(((byte[]) answer).length);
-      super.sendMessage(answer);
+    public void sent(int bytes) {
+      counter.sent(bytes);
     }
 
     @Override
-    public void close(Status status, Metadata trailers) {
-      ended(status);
-      super.close(status, trailers);
-    }
-
-    void ended(Status status) {
-      if (over.getAndSet(true)) {
-        return;
-      }
-      observer.ended(Objects.requireNonNull(GrpcCode.ofNumber(status.getCode().value())));
-      if (logs) {
-        LOG.atInfo()
-            .addKeyValue("grpc.service", getMethodDescriptor().getServiceName())
-            .addKeyValue("grpc.method", getMethodDescriptor().getBareMethodName())
-            .addKeyValue("grpc.code", status.getCode().name())
-            .addKeyValue("took", Duration.ofNanos(System.nanoTime() - begunNanos))
-            .log("finished call");
-      }
+    public void ended(GrpcCode code) {
+      counter.ended(code);
+      LOG.atInfo()
+          .addKeyValue("grpc.service", MethodDescriptor.extractFullServiceName(method))
+          .addKeyValue("grpc.method", MethodDescriptor.extractBareMethodName(method))
+          .addKeyValue("grpc.code", code.name())
+          .addKeyValue("took", Duration.ofNanos(System.nanoTime() - begunNanos))
+          .log("finished call");
     }
   }
 }

@@ -1,60 +1,219 @@
 package dev.kvorum.proxy;
 
+import dev.kvorum.api.etcdserverpb.ResponseHeader;
+import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
+import dev.kvorum.api.mvccpb.Event;
 import io.grpc.Status;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One watch as its client sees it. Owned by the loop of [JoinedWatches].
+/// One watch as its client sees it: keys, and the revision from which it wants events. The client does not notice when
+/// the follower moves from one [UpstreamWatch] to another. Owned by the loop of [JoinedWatches].
 final class Follower {
-  private final ClientWatches stream;
+  private final ClientWatches client;
   private final long id;
-  private @Nullable SharedWatch watch;
-  private boolean created;
+  private final WatchCreateRequest keys;
+  /// No earlier event may be sent. It is 0 until a watch without a start revision is created.
+  private long nextRevision;
+  /// The place of the `created` response, until that is known.
+  private WatchBacklog.@Nullable Entry confirmation;
+  /// The watch that delivers the events.
+  private @Nullable UpstreamWatch source;
+  /// The shared watch that the follower will join.
+  private @Nullable UpstreamWatch target;
+  private boolean wantsProgress;
+  private boolean isBetweenFragments;
+  private boolean hasEnded;
 
   /// @param id by which the client knows it
-  Follower(ClientWatches stream, long id) {
-    this.stream = stream;
+  Follower(ClientWatches client, long id, WatchCreateRequest request) {
+    this.client = client;
     this.id = id;
+    this.keys = request.toBuilder().clearWatchId().clearStartRevision().build();
+    this.nextRevision = request.getStartRevision();
+    this.confirmation = client.backlog().reserve();
   }
 
-  ClientWatches stream() {
-    return stream;
+  ClientWatches client() {
+    return client;
   }
 
-  /// Null until it has joined one.
-  @Nullable SharedWatch watch() {
-    return watch;
+  long id() {
+    return id;
   }
 
-  void follows(SharedWatch joined) {
-    watch = joined;
+  /// The request without its ID and start revision.
+  WatchCreateRequest keys() {
+    return keys;
   }
 
-  void leave() {
-    SharedWatch left = watch;
-    watch = null;
+  @Nullable UpstreamWatch source() {
+    return source;
+  }
+
+  boolean isConfirmed() {
+    return confirmation == null;
+  }
+
+  /// If so, the watch cannot be resumed, because the client has a part of a revision.
+  boolean isBetweenFragments() {
+    return isBetweenFragments;
+  }
+
+  // ---- Moving between watches ----
+
+  /// Joins `shared` as soon as that skips no event, and catches up on a watch of its own until then.
+  void approach(UpstreamWatch shared) {
+    target = shared;
+    shared.addCandidate(this);
+    joinOrCatchUp();
+  }
+
+  /// Called whenever the target has been created, or the follower's own watch has advanced.
+  void joinOrCatchUp() {
+    UpstreamWatch shared = target;
+    if (shared == null || !shared.isCreated()) {
+      return;
+    }
+    long position = position();
+    if ((position == 0 && source == null) || shared.hasSentNothingFrom(position)) {
+      leaveSource();
+      target = null;
+      follow(shared);
+    } else if (source == null) {
+      if (position > 0) { // otherwise the member must refuse the revision
+        confirm(shared.header());
+      }
+      watchAlone();
+    }
+  }
+
+  void watchAlone() {
+    follow(client.upstream().watch(keys, nextRevision, () -> {}));
+  }
+
+  private void follow(UpstreamWatch watch) {
+    source = watch;
+    watch.add(this);
+    if (wantsProgress) {
+      askForProgress();
+    }
+  }
+
+  /// Whether it has a watch of its own only until it has caught up.
+  boolean isCatchingUp() {
+    return target != null;
+  }
+
+  private long position() {
+    return source != null && source.isCreated() ? Math.max(nextRevision, source.nextRevision()) : nextRevision;
+  }
+
+  private void leaveSource() {
+    nextRevision = position();
+    UpstreamWatch left = source;
+    source = null;
     if (left != null) {
       left.remove(this);
     }
   }
 
-  /// Forwards a response. The client gets only one `created` response, even if its watch moves to another upstream
-  /// watch.
-  void tell(WatchResponse response) {
-    boolean isNews = !response.getCreated() || !created || response.getCanceled();
-    created |= response.getCreated();
-    boolean isWithdrawn = !response.getCreated() && !response.getCancelReason().isEmpty();
-    if (isWithdrawn && stream.hidesCancelReason()) {
-      // Go drops the reason of this response. It shows that of the refusal, when it has created the watch again.
-      watch = null;
-      stream.fail(Status.UNAVAILABLE.withDescription(response.getCancelReason()));
-    } else if (isNews) {
-      boolean refused = response.getCreated() && response.getCanceled();
-      stream.send(refused ? response : response.toBuilder().setWatchId(id).build());
+  private void leave() {
+    leaveSource();
+    UpstreamWatch left = target;
+    target = null;
+    if (left != null) {
+      left.remove(this);
     }
-    if (response.getCanceled()) {
-      watch = null;
-      stream.ended(id);
+  }
+
+  /// Leaves its watches, and resumes later.
+  void suspend() {
+    if (!hasEnded) {
+      leave();
+      client.resumeLater(this);
+    }
+  }
+
+  boolean canRewind() {
+    return !hasEnded && !keys.getFragment();
+  }
+
+  /// The events from `revision` on were not sent after all.
+  void rewind(long revision) {
+    suspend();
+    nextRevision = revision;
+  }
+
+  /// Leaves its watches for good.
+  void end() {
+    hasEnded = true;
+    leave();
+  }
+
+  // ---- Responses ----
+
+  /// The client gets only one `created` response.
+  void confirm(ResponseHeader header) {
+    if (nextRevision == 0) {
+      nextRevision = header.getRevision() + 1;
+    }
+    answerRequest(WatchResponse.newBuilder().setHeader(header).setWatchId(id).setCreated(true).build());
+  }
+
+  private void answerRequest(WatchResponse response) {
+    WatchBacklog.Entry place = confirmation;
+    confirmation = null;
+    if (place != null) {
+      client.backlog().fill(place, response);
+    }
+  }
+
+  /// @param encoded the same as `response`
+  void sendEvents(WatchResponse response, SharedResponse encoded) {
+    isBetweenFragments = response.getFragment();
+    if (encoded.firstRevision() >= nextRevision) {
+      client.backlog().add(this, encoded);
+      return;
+    }
+    List<Event> wanted =
+        response.getEventsList().stream().filter(event -> event.getKv().getModRevision() >= nextRevision).toList();
+    if (!wanted.isEmpty()) {
+      client.backlog().add(this, new SharedResponse(response.toBuilder().clearEvents().addAllEvents(wanted).build()));
+    }
+  }
+
+  /// A follower without a source asks when it has one.
+  void askForProgress() {
+    wantsProgress = source == null;
+    if (source != null) {
+      source.stream().askForProgress(this);
+    }
+  }
+
+  /// A client resumes after the revision of a notification, so it gets none from before its position.
+  void sendProgress(ResponseHeader header) {
+    if (header.getRevision() + 1 >= position()) {
+      client.backlog().add(this, new SharedResponse(WatchResponse.newBuilder().setHeader(header).build()));
+    }
+  }
+
+  /// The member has refused or cancelled the watch.
+  void cancelled(WatchResponse response) {
+    if (hasEnded) {
+      return;
+    }
+    client.remove(this);
+    String reason = response.getCancelReason();
+    if (!isConfirmed() && response.getCreated()) {
+      answerRequest(response);
+    } else if (response.getCreated() || (!reason.isEmpty() && client.hidesCancelReason())) {
+      // The client creates the watch again, with a new token. Go shows the reason only of a refused request.
+      client.fail(Status.UNAVAILABLE.withDescription(reason));
+    } else {
+      confirm(response.getHeader());
+      client.send(response.toBuilder().setWatchId(id).build());
     }
   }
 }

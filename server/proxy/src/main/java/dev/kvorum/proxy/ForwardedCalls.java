@@ -11,12 +11,8 @@ import dev.kvorum.node.call.CallListener;
 import dev.kvorum.node.call.RpcMetrics;
 import dev.kvorum.server.config.ProxyConfig;
 import dev.kvorum.server.front.GrpcCall;
-import dev.kvorum.server.net.Sender;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.HashMap;
@@ -26,21 +22,24 @@ import java.util.Map;
 final class ForwardedCalls {
   private final Members members;
   private final MemoryShares shares;
+  private final ResponseMemory responses;
   private final Map<String, Rewriting> rewritten;
   private final boolean ordersReads;
   private final CountedCalls counted;
   private final boolean hasNamespace;
-  private final Map<String, ServerCallHandler<byte[], byte[]>> own = new HashMap<>();
+  private final Map<String, ServerCallAdapter.Handler> own = new HashMap<>();
 
   /// @param home the loop that owns the shared watches and leases
   ForwardedCalls(Members members, ProxyConfig config, EtcdMetrics metrics, MemoryBudget memory, EventExecutor home) {
     this.members = members;
     this.shares = new Fairness(true, RealWorld.CLOCK, memory).memory();
+    this.responses = new ResponseMemory(memory, config.traffic().answerBytesMax(), home);
     this.hasNamespace = !config.namespace().isEmpty();
     this.rewritten = config.namespace().isEmpty() ? Map.of() : new Namespace(config.namespace()).methods();
     this.ordersReads = config.ordersReads();
     this.counted = new CountedCalls(new RpcMetrics(metrics, false, System::nanoTime), config.diagnosis().logsCalls());
-    own.put(JoinedWatches.METHOD, new JoinedWatches(members, rewriting(JoinedWatches.METHOD), metrics, home));
+    Rewriting ofWatches = rewriting(JoinedWatches.METHOD);
+    own.put(JoinedWatches.METHOD, new JoinedWatches(members, ofWatches, metrics, responses, home));
     own.put(SharedLeases.METHOD, new SharedLeases(members, memory, home));
   }
 
@@ -55,31 +54,21 @@ final class ForwardedCalls {
   }
 
   CallListener start(GrpcCall call) {
-    if (Sender.mayHoldBack(call.method())) { // with a share, flow control holds a burst back
+    if (call.method().startsWith("etcdserverpb.KV/")) { // so that the client that fills the memory is refused first
       call.account().limitBy(shares.open(ClientId.of(Login.NOBODY, call.certificateName(), call.remoteAddress())));
     }
-    ServerCallHandler<byte[], byte[]> handler =
+    ServerCallAdapter.Handler handler =
         hasNamespace && call.method().startsWith("inspectpb.")
             ? ForwardedCalls::refuseInspection
-            : own.getOrDefault(call.method(), new Forwarding(members, rewriting(call.method())));
-    return ServerCallAdapter.start(call, (client, headers) -> counted.interceptCall(client, headers, handler));
+            : own.get(call.method());
+    return handler == null
+        ? new Forwarding(call, counted.observe(call), members, responses, rewriting(call.method()))
+        : ServerCallAdapter.start(call, counted.observe(call), handler);
   }
 
   /// The responses would show keys outside the namespace.
-  private static ServerCall.Listener<byte[]> refuseInspection(ServerCall<byte[], byte[]> client, Metadata headers) {
-    client.close(
-        Status.UNIMPLEMENTED.withDescription("a proxy with --namespace does not forward inspection calls"),
-        new Metadata());
+  private static ServerCall.Listener<byte[]> refuseInspection(ServerCallAdapter client, Metadata headers) {
+    client.close(Status.UNIMPLEMENTED.withDescription("a proxy with --namespace does not forward inspection calls"));
     return new ServerCall.Listener<>() {};
-  }
-
-  /// A descriptor that works for any kind of method.
-  static MethodDescriptor<byte[], byte[]> method(String fullName) {
-    return MethodDescriptor.<byte[], byte[]>newBuilder()
-        .setFullMethodName(fullName)
-        .setType(MethodType.UNKNOWN)
-        .setRequestMarshaller(RawMessage.INSTANCE)
-        .setResponseMarshaller(RawMessage.INSTANCE)
-        .build();
   }
 }

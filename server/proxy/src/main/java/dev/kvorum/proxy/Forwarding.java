@@ -1,132 +1,198 @@
 package dev.kvorum.proxy;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
+import dev.kvorum.api.Encoded;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.member.read.AnswerMemory;
+import dev.kvorum.member.request.Protection;
+import dev.kvorum.node.call.CallListener;
+import dev.kvorum.node.call.CallObserver;
+import dev.kvorum.proxy.ResponseReader.Delivery;
+import dev.kvorum.server.front.GrpcCall;
 import io.grpc.Deadline;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/// Forwards a call with its metadata to a member, and the responses back. Each side is read only as fast as the other
-/// side accepts.
+/// Forwards one call with its metadata to a member, and the responses back. Owned by the call's loop.
 ///
-/// @param rewriting of the messages; most methods need none
-record Forwarding(Members members, Rewriting rewriting) implements ServerCallHandler<byte[], byte[]> {
-  @Override
-  public ServerCall.Listener<byte[]> startCall(ServerCall<byte[], byte[]> client, Metadata headers) {
-    Deadline deadline = client.getAttributes().get(ServerCallAdapter.DEADLINE);
-    // without a deadline the call could wait for ever without an error
-    CallOptions options =
-        deadline == null ? CallOptions.DEFAULT : CallOptions.DEFAULT.withDeadline(deadline).withWaitForReady();
-    Pair pair = new Pair(client, members.call(client.getMethodDescriptor(), options), rewriting);
-    Metadata passedOn = new Metadata();
-    passedOn.merge(headers);
-    pair.member.start(pair.fromMember, passedOn);
+/// Without pressure, a response is read as a whole, as by etcd's proxy. The member is then done with it at once, and a
+/// failure of the member gives the client a status. A response that would cause pressure is passed on in pieces at the
+/// client's pace, so that it holds one small window. Only a response that must be rewritten waits for memory.
+final class Forwarding implements CallListener {
+  /// The calls that change nothing, and can have a large response.
+  private static final Set<String> READS = Set.of("etcdserverpb.KV/Range", "etcdserverpb.KV/RangeStream");
+
+  private final GrpcCall client;
+  private final CallObserver observer;
+  private final Members members;
+  private final ResponseMemory memory;
+  private final Rewriting rewriting;
+  private final @Nullable Deadline deadline;
+  private final Runnable retry;
+  /// Null until the first request is complete, so that a slow upload holds nothing at a member.
+  private @Nullable UpstreamCall member;
+  private long chargedBytes;
+  private long passedBytes;
+  private boolean mayWait;
+  private boolean hasEnded;
+
+  Forwarding(GrpcCall client, CallObserver observer, Members members, ResponseMemory memory, Rewriting rewriting) {
+    this.client = client;
+    this.observer = observer;
+    this.members = members;
+    this.memory = memory;
+    this.rewriting = rewriting;
+    long timeout = client.timeoutNanos();
+    this.deadline = timeout == GrpcCall.NO_TIMEOUT ? null : Deadline.after(timeout, TimeUnit.NANOSECONDS);
+    this.retry = () -> client.loop().execute(this::onReady);
     client.request(1);
-    pair.member.request(1);
-    return pair.fromClient;
   }
 
-  /// The two halves of a call. Each runs on its own connection's loop, and requests messages from the other.
-  private static final class Pair {
-    private final ServerCall<byte[], byte[]> client;
-    private final ClientCall<byte[], byte[]> member;
-    private final Rewriting rewriting;
-    private final FromClient fromClient = new FromClient();
-    private final FromMember fromMember = new FromMember();
-    private boolean requestsWait;
-    private boolean answersWait;
-
-    Pair(ServerCall<byte[], byte[]> client, ClientCall<byte[], byte[]> member, Rewriting rewriting) {
-      this.client = client;
-      this.member = member;
-      this.rewriting = rewriting;
+  private UpstreamCall member() {
+    if (member == null) {
+      // without a deadline, a patient call could wait for ever without an error
+      UpstreamCall.Head head =
+          new UpstreamCall.Head(client.method(), RequestMetadata.of(client.headers()), deadline, deadline != null);
+      member = members.call(head, client.loop(), new FromMember());
     }
+    return member;
+  }
 
-    private synchronized void readOnFromClient() {
-      if (member.isReady()) {
-        requestsWait = false;
-        client.request(1);
-      } else {
-        requestsWait = true;
+  @Override
+  public void onMessage(byte[] request) {
+    observer.received(request.length);
+    try {
+      byte[] rewritten = rewriting.request(request);
+      member().send(rewritten);
+      member().whenSent(() -> client.request(1)); // the front charges only the latest request of a call
+    } catch (StatusRuntimeException malformed) {
+      end(malformed.getStatus());
+    }
+  }
+
+  @Override
+  public void onHalfClose() {
+    if (!hasEnded) {
+      member().halfClose();
+    }
+  }
+
+  @Override
+  public void onReady() {
+    if (member != null) {
+      member.resume();
+    }
+  }
+
+  @Override
+  public void onClosed() {
+    release(deadline != null && deadline.isExpired() ? GrpcCode.DEADLINE_EXCEEDED : GrpcCode.CANCELED);
+  }
+
+  private void end(Status status) {
+    GrpcCode code = Objects.requireNonNullElse(GrpcCode.ofNumber(status.getCode().value()), GrpcCode.UNKNOWN);
+    release(code);
+    client.close(code, Objects.requireNonNullElse(status.getDescription(), ""));
+  }
+
+  private void release(GrpcCode code) {
+    if (!hasEnded) {
+      hasEnded = true;
+      observer.ended(code);
+      if (mayWait) {
+        memory.stopWaiting(retry);
+      }
+      if (member != null) {
+        member.cancel(Status.CANCELLED);
       }
     }
+  }
 
-    private synchronized void readOnFromMember() {
-      if (client.isReady()) {
-        answersWait = false;
-        member.request(1);
-      } else {
-        answersWait = true;
+  /// The member has answered, so a write has taken effect, and must not look refused.
+  private void dropResponse(Status why) {
+    String text = "the request may have taken effect, but its response was dropped: " + why.getDescription();
+    end(READS.contains(client.method()) ? why : Status.UNKNOWN.withDescription(text));
+  }
+
+  /// Raises the call's charge, which lasts until the call ends, and lets the member send that much ahead.
+  private void chargeUpTo(long bytes) {
+    if (bytes > chargedBytes) {
+      chargedBytes = bytes;
+      client.account().lifetime().chargeAnswer(bytes, () -> {});
+      member().widenWindowTo(bytes);
+    }
+  }
+
+  /// The window of a long response grows while memory allows it, so that a distant member can fill the link.
+  private void passed(int bytes) {
+    passedBytes += bytes;
+    long window = Math.max(chargedBytes, ResponseMemory.SMALL_BYTES);
+    boolean isOutgrown = passedBytes > 2 * window && window < UpstreamConnection.WINDOW_BYTES_MAX;
+    if (isOutgrown && memory.fitsWithoutPressure(window)) {
+      chargeUpTo(2 * window);
+    }
+  }
+
+  private final class FromMember implements ResponseReader.Listener {
+    @Override
+    public boolean isReady() {
+      return client.isReady();
+    }
+
+    @Override
+    public Delivery onMessageStart(int size) {
+      Status refusal = memory.refusal(size, rewriting.changesAnswers());
+      if (refusal != null) {
+        dropResponse(refusal);
+        return Delivery.LATER;
       }
-    }
-
-    private synchronized boolean requestsWait() {
-      return requestsWait;
-    }
-
-    private synchronized boolean answersWait() {
-      return answersWait;
-    }
-
-    private final class FromClient extends ServerCall.Listener<byte[]> {
-      private boolean isRefused;
-
-      @Override
-      public void onMessage(byte[] request) {
-        try {
-          member.sendMessage(rewriting.request(request));
-          readOnFromClient();
-        } catch (StatusRuntimeException refusal) {
-          isRefused = true;
-          member.cancel("the client sends what cannot be read", refusal); // otherwise the upstream call would never end
+      if (size > Math.max(chargedBytes, ResponseMemory.SMALL_BYTES)) {
+        if (rewriting.changesAnswers()) {
+          mayWait = true;
+          if (!memory.hasRoom(size, retry, Protection.RESPONSE_WAIT)) {
+            return Delivery.LATER;
+          }
+        } else if (!memory.fitsWithoutPressure(size)) {
+          return startPieces(size);
         }
       }
+      chargeUpTo(size <= AnswerMemory.SMALL_BYTES ? 0 : size);
+      return Delivery.WHOLE;
+    }
 
-      @Override
-      public void onHalfClose() {
-        if (!isRefused) {
-          member.halfClose();
-        }
-      }
+    private Delivery startPieces(int size) {
+      memory.budget().count(Protection.RESPONSE_WAIT);
+      chargeUpTo(ResponseMemory.SMALL_BYTES);
+      observer.sent(size);
+      client.startMessage(size);
+      return Delivery.PIECES;
+    }
 
-      @Override
-      public void onCancel() {
-        member.cancel("the client has left", null);
-      }
+    @Override
+    public void onPiece(Encoded piece) {
+      client.sendChunk(piece);
+      passed(piece.size());
+    }
 
-      @Override
-      public void onReady() {
-        if (answersWait()) {
-          readOnFromMember();
-        }
+    @Override
+    public void onMessage(byte[] response) {
+      try {
+        byte[] rewritten = rewriting.answer(response);
+        observer.sent(rewritten.length);
+        client.send(Encoded.wrap(rewritten));
+        passed(response.length);
+      } catch (StatusRuntimeException malformed) {
+        dropResponse(malformed.getStatus());
       }
     }
 
-    private final class FromMember extends ClientCall.Listener<byte[]> {
-      @Override
-      public void onHeaders(Metadata headers) {
-        client.sendHeaders(headers);
-      }
-
-      @Override
-      public void onMessage(byte[] answer) {
-        client.sendMessage(rewriting.answer(answer));
-        readOnFromMember();
-      }
-
-      @Override
-      public void onReady() {
-        if (requestsWait()) {
-          readOnFromClient();
-        }
-      }
-
-      @Override
-      public void onClose(Status status, Metadata trailers) {
-        client.close(status.getCause() instanceof StatusRuntimeException ours ? ours.getStatus() : status, trailers);
+    @Override
+    public void onClose(Status status) {
+      if (!hasEnded) {
+        end(status);
       }
     }
   }

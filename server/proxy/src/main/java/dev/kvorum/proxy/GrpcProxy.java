@@ -4,6 +4,7 @@ import dev.kvorum.api.etcdserverpb.Member;
 import dev.kvorum.env.Processors;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.node.MemoryMetrics;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ProxyConfig;
 import dev.kvorum.server.config.ProxyConfig.Resolver;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class GrpcProxy {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcProxy.class);
 
-  /// Requests in flight may take one of this many parts of the heap.
+  /// Requests and responses in flight may take one of this many parts of the heap.
   private static final int MEMORY_PARTS = 4;
 
   private static final int HANDSHAKES_MAX = 1_000;
@@ -64,6 +65,7 @@ public final class GrpcProxy {
     }
     EtcdMetrics metrics = new EtcdMetrics();
     ProcessMetrics.addTo(metrics.registry());
+    MemoryMetrics.addBudgetTo(metrics.registry(), memory);
     ForwardedCalls forwarded = new ForwardedCalls(members, proxy, metrics, memory, loops.next());
     advertise(proxy, forwarded, loops);
     this.front = new Front(forwarded::start, limits(), memory);

@@ -2,79 +2,107 @@ package dev.kvorum.proxy;
 
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.member.metrics.EtcdMetrics;
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Lets all clients that watch the same keys share one upstream watch.
+/// Lets all clients that watch the same keys share one watch at a member. Owned by one loop.
 ///
-/// Only watches from the current revision are shared. A watch from a past revision gets its own upstream watch, and so
-/// does a client that reads too slowly. A client with a token also gets its own, because only the members can check its
-/// permissions and its expiry. When a member is lost, its watch streams end, and the clients reopen them. When
-/// a member sends its clients away, the proxy resumes the watches itself.
+/// A shared watch starts at the current revision, and travels on one of a few shared streams. A client's watch
+/// ([Follower]) joins it if that skips no event. Otherwise the follower first catches up on the client's own stream to
+/// a member, at the client's pace. For example, a shared watch was created at revision 10 and has delivered an event of
+/// revision 14. A follower from revision 15 or later joins at once. A follower from revision 12 joins after its own
+/// watch has delivered that event.
 ///
-/// Owned by one loop.
-final class JoinedWatches implements ServerCallHandler<byte[], byte[]> {
+/// A watch with a token stays on its client's stream, because only the members can check its permissions. So does a
+/// watch with fragments.
+///
+/// Every interruption has the same remedy. When a member is lost, or events for a slow client are dropped, the follower
+/// keeps only its revision, and is routed again.
+final class JoinedWatches implements ServerCallAdapter.Handler {
   static final String METHOD = "etcdserverpb.Watch/Watch";
+
+  /// Several, so that they spread over the members, and a large response delays only a part of the watches.
+  private static final int SHARED_STREAMS = 4;
+
+  /// A member may end a stream for a larger request.
+  private static final int SHARED_REQUEST_BYTES_MAX = 960;
 
   private final Members members;
   private final Rewriting rewriting;
   private final EtcdMetrics metrics;
+  private final ResponseMemory memory;
   private final EventExecutor home;
-  private final Map<Subject, SharedWatch> shared = new HashMap<>();
+  private final SlowWatchers slowWatchers;
+  private final Map<Subject, UpstreamWatch> watches = new HashMap<>();
+  private final Map<Lane, UpstreamWatches> streams = new HashMap<>();
+  private int turn;
 
   /// The watched keys, and the metadata of the watching client.
   private record Subject(ClientMetadata metadata, WatchCreateRequest keys) {}
 
-  JoinedWatches(Members members, Rewriting rewriting, EtcdMetrics metrics, EventExecutor home) {
+  /// Identifies a shared stream.
+  private record Lane(ClientMetadata metadata, int number) {}
+
+  JoinedWatches(Members members, Rewriting rewriting, EtcdMetrics metrics, ResponseMemory memory, EventExecutor home) {
     this.members = members;
     this.rewriting = rewriting;
     this.metrics = metrics;
+    this.memory = memory;
     this.home = home;
+    this.slowWatchers = new SlowWatchers(memory.budget(), home);
   }
 
   @Override
-  public ServerCall.Listener<byte[]> startCall(ServerCall<byte[], byte[]> client, Metadata headers) {
-    client.sendHeaders(new Metadata());
-    return new ClientWatches(this, home, client, headers);
+  public ServerCall.Listener<byte[]> startCall(ServerCallAdapter client, Metadata headers) {
+    client.sendHeaders();
+    return new ClientWatches(this, client, headers);
   }
 
-  /// Subscribes `follower` to the keys of `asked`.
-  void join(Follower follower, WatchCreateRequest asked) {
-    WatchCreateRequest keys = asked.toBuilder().clearWatchId().build();
-    ClientMetadata metadata = ClientMetadata.of(follower.stream().headers());
-    if (asked.getStartRevision() != 0 || asked.getFragment() || metadata.token() != null) {
-      open(follower, keys);
+  /// Finds a source of events for a follower that has none.
+  void route(Follower follower) {
+    WatchCreateRequest keys = follower.keys();
+    ClientMetadata metadata = follower.client().metadata();
+    if (keys.getFragment() || metadata.token() != null || keys.getSerializedSize() > SHARED_REQUEST_BYTES_MAX) {
+      follower.watchAlone();
       return;
     }
     Subject subject = new Subject(metadata, keys);
-    SharedWatch watch = shared.get(subject);
+    UpstreamWatch watch = watches.get(subject);
     if (watch == null) {
-      watch = new SharedWatch(this, keys, rewriting, () -> shared.remove(subject));
-      shared.put(subject, watch);
-      watch.start(follower.stream().headers());
+      watch = nextStream(follower.client()).watch(keys, 0, () -> watches.remove(subject));
+      watches.put(subject, watch);
     }
-    watch.add(follower);
+    follower.approach(watch);
   }
 
-  /// Opens a watch for `follower` alone.
-  void open(Follower follower, WatchCreateRequest keys) {
-    SharedWatch own = new SharedWatch(this, keys, rewriting, () -> {});
-    own.start(follower.stream().headers());
-    own.add(follower);
+  private UpstreamWatches nextStream(ClientWatches client) {
+    turn = (turn + 1) % SHARED_STREAMS;
+    return streams.computeIfAbsent(
+        new Lane(client.metadata(), turn),
+        lane -> new UpstreamWatches(this, client.headers(), null, () -> streams.remove(lane)));
   }
 
-  ClientCall<byte[], byte[]> call() {
-    return members.call(ForwardedCalls.method(METHOD), CallOptions.DEFAULT);
+  Members members() {
+    return members;
+  }
+
+  Rewriting rewriting() {
+    return rewriting;
   }
 
   EtcdMetrics metrics() {
     return metrics;
+  }
+
+  ResponseMemory memory() {
+    return memory;
+  }
+
+  SlowWatchers slowWatchers() {
+    return slowWatchers;
   }
 
   EventExecutor home() {

@@ -3,20 +3,24 @@ package dev.kvorum.proxy;
 import dev.kvorum.api.etcdserverpb.MemberListRequest;
 import dev.kvorum.api.etcdserverpb.MemberListResponse;
 import dev.kvorum.server.config.ProxyConfig;
+import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.net.EventLoops;
-import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,8 +31,9 @@ final class Members {
 
   private final ProxyConfig config;
   private final EventLoops loops;
+  private final ChannelGroup sockets;
   private final AtomicInteger turn = new AtomicInteger();
-  private final Set<WaitingCall> waiting = ConcurrentHashMap.newKeySet();
+  private final Set<UpstreamCall> waiting = ConcurrentHashMap.newKeySet();
   private volatile List<UpstreamChannel> upstreams = List.of();
   private List<String> endpoints = List.of();
   private boolean closed;
@@ -38,6 +43,7 @@ final class Members {
   Members(List<String> endpoints, ProxyConfig config, EventLoops loops) throws IOException {
     this.config = config;
     this.loops = loops;
+    this.sockets = new DefaultChannelGroup(loops.next());
     use(endpoints, "set etcd endpoints");
     syncLater();
   }
@@ -53,19 +59,16 @@ final class Members {
       return;
     }
     List<UpstreamChannel> opened = new ArrayList<>();
-    List<UpstreamChannel> unused = opened;
-    try {
-      for (String endpoint : wanted) {
-        opened.add(UpstreamChannel.to(endpoint, config, loops));
-      }
-      unused = upstreams;
-      upstreams = List.copyOf(opened);
-      endpoints = wanted;
-      LOG.atInfo().addKeyValue("endpoints", wanted).log(message);
-      loops.execute(() -> opened.forEach(upstream -> upstream.observe(() -> waiting.forEach(this::lead))));
-    } finally {
-      unused.forEach(upstream -> upstream.channel().shutdown());
+    for (String endpoint : wanted) {
+      UpstreamDialer dialer = UpstreamDialer.of(endpoint, config.cluster());
+      opened.add(new UpstreamChannel(dialer, config, loops.next(), sockets, () -> waiting.forEach(this::lead)));
     }
+    List<UpstreamChannel> unused = upstreams;
+    upstreams = List.copyOf(opened);
+    endpoints = wanted;
+    LOG.atInfo().addKeyValue("endpoints", wanted).log(message);
+    opened.forEach(UpstreamChannel::start);
+    unused.forEach(UpstreamChannel::retire);
   }
 
   private synchronized void syncLater() {
@@ -92,26 +95,42 @@ final class Members {
     syncLater();
   }
 
-  /// Starts a call to one member.
-  ClientCall<byte[], byte[]> call(MethodDescriptor<byte[], byte[]> method, CallOptions options) {
-    CallOptions bounded = options.withMaxOutboundMessageSize(config.traffic().requestBytesMax());
-    UpstreamChannel upstream = next();
-    if (upstream.isConnected()) {
-      return upstream.channel().newCall(method, bounded);
+  ProxyConfig.Traffic traffic() {
+    return config.traffic();
+  }
+
+  /// Starts a call to one member. Call it on `owner`.
+  UpstreamCall call(UpstreamCall.Head head, Executor owner, ResponseReader.Listener listener) {
+    UpstreamCall call = new UpstreamCall(this, head, owner, listener);
+    UpstreamConnection connection = next();
+    if (connection == null) {
+      waiting.add(call);
+      lead(call);
+    } else {
+      call.open(connection);
     }
-    WaitingCall call = new WaitingCall(method, bounded, loops, waiting::remove);
-    waiting.add(call);
-    lead(call);
     return call;
   }
 
-  /// Routes a waiting call to a connected member. If waiting is pointless, it uses a failed one, so that the call gets
-  /// its error.
-  private void lead(WaitingCall call) {
-    UpstreamChannel upstream = next();
-    boolean waits = call.isPatient() || !upstreams.stream().allMatch(UpstreamChannel::hasFailed);
-    if ((upstream.isConnected() || !waits) && waiting.remove(call)) {
-      call.startOn(upstream);
+  /// The call waits for no member any more.
+  void forget(UpstreamCall call) {
+    waiting.remove(call);
+  }
+
+  /// Routes a waiting call to a connected member, or fails it if waiting is pointless.
+  private void lead(UpstreamCall call) {
+    UpstreamConnection connection = next();
+    if (connection != null) {
+      if (waiting.remove(call)) {
+        call.startOn(connection);
+      }
+      return;
+    }
+    List<UpstreamChannel> all = upstreams;
+    Status failure = all.getFirst().failure();
+    boolean haveAllFailed = all.stream().allMatch(upstream -> upstream.failure() != null);
+    if (failure != null && haveAllFailed && !call.isPatient() && waiting.remove(call)) {
+      call.fail(failure);
     }
   }
 
@@ -125,8 +144,13 @@ final class Members {
   ///
   /// @return cancels the call
   Runnable ask(String method, byte[] question, Answered answered, Consumer<Status> refused) {
-    CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
-    ClientCall<byte[], byte[]> call = call(ForwardedCalls.method(method), options);
+    EventExecutor loop = loops.next();
+    ShortCall call = new ShortCall(this, method, PATIENCE_MILLIS, loop);
+    loop.execute(() -> ask(call, question, answered, refused));
+    return () -> loop.execute(() -> call.cancel("the client has left", null));
+  }
+
+  private static void ask(ShortCall call, byte[] question, Answered answered, Consumer<Status> refused) {
     call.start(
         new ClientCall.Listener<>() {
           private byte[] answer = new byte[0];
@@ -150,36 +174,37 @@ final class Members {
           }
         },
         new Metadata());
-    call.request(2);
     call.sendMessage(question);
     call.halfClose();
-    return () -> call.cancel("the client has left", null);
   }
 
-  /// A connected channel if there is one, and otherwise one that may connect soon.
-  private UpstreamChannel next() {
+  /// Null if no member is connected.
+  private @Nullable UpstreamConnection next() {
     List<UpstreamChannel> all = upstreams;
     int from = Math.floorMod(turn.getAndIncrement(), all.size());
-    UpstreamChannel hopeful = null;
     for (int i = 0; i < all.size(); i++) {
-      UpstreamChannel upstream = all.get((from + i) % all.size());
-      if (upstream.isConnected()) {
-        return upstream;
-      }
-      if (hopeful == null && !upstream.hasFailed()) {
-        hopeful = upstream;
+      UpstreamConnection connection = all.get((from + i) % all.size()).connection();
+      if (connection != null) {
+        return connection;
       }
     }
-    return hopeful == null ? all.get(from) : hopeful;
+    return null;
   }
 
   /// The same member for as long as it is reachable, so that repeated scrapes come from one member.
-  UpstreamChannel first() {
-    return upstreams.stream().filter(UpstreamChannel::isConnected).findFirst().orElseGet(this::next);
+  UpstreamDialer first() {
+    List<UpstreamChannel> all = upstreams;
+    return all.stream()
+        .filter(upstream -> upstream.connection() != null)
+        .findFirst()
+        .or(() -> all.stream().filter(upstream -> upstream.failure() == null).findFirst())
+        .orElse(all.getFirst())
+        .dialer();
   }
 
   synchronized void close() {
     closed = true;
-    upstreams.forEach(upstream -> upstream.channel().shutdownNow());
+    upstreams.forEach(UpstreamChannel::retire);
+    sockets.forEach(Connections::cut);
   }
 }

@@ -22,7 +22,7 @@ final class OrderedReads {
   /// The rewriting for one call of `method`.
   static Rewriting forCall(String method) {
     return switch (method) {
-      case "etcdserverpb.KV/Range", "etcdserverpb.KV/RangeStream" -> new Rewriting(RANGE, UnaryOperator.identity());
+      case "etcdserverpb.KV/Range", "etcdserverpb.KV/RangeStream" -> new Rewriting(RANGE, Rewriting.UNCHANGED);
       case "etcdserverpb.KV/Txn" -> {
         OrderedReads call = new OrderedReads();
         yield new Rewriting(Rewriting.of(TxnRequest.parser(), call::orderedTxn), call::withoutAddedRange);

@@ -61,7 +61,7 @@ final class ProxyPages implements HttpHandler {
   }
 
   /// Answers with the metrics of `member`.
-  private void scrape(UpstreamChannel member, HttpExchange exchange) {
+  private void scrape(UpstreamDialer member, HttpExchange exchange) {
     Endpoint place = member.place();
     if (place == null) {
       exchange.answer(HttpAnswer.error(500, "no metrics by a unix socket; the proxy's are at /proxy/metrics"));

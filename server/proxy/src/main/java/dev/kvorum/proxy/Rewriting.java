@@ -9,7 +9,8 @@ import java.util.function.UnaryOperator;
 
 /// Transforms a method's encoded messages as they pass through the proxy.
 record Rewriting(UnaryOperator<byte[]> requests, UnaryOperator<byte[]> answers) {
-  static final Rewriting NONE = new Rewriting(UnaryOperator.identity(), UnaryOperator.identity());
+  static final UnaryOperator<byte[]> UNCHANGED = UnaryOperator.identity();
+  static final Rewriting NONE = new Rewriting(UNCHANGED, UNCHANGED);
 
   /// Turns a function on messages into a function on their bytes.
   static <M extends MessageLite> UnaryOperator<byte[]> of(
@@ -26,7 +27,14 @@ record Rewriting(UnaryOperator<byte[]> requests, UnaryOperator<byte[]> answers) 
 
   /// Applies `outer` to each request before this rewriting, and to each answer after it.
   Rewriting inside(Rewriting outer) {
-    return new Rewriting(encoded -> request(outer.request(encoded)), encoded -> outer.answer(answer(encoded)));
+    return new Rewriting(
+        encoded -> request(outer.request(encoded)),
+        outer.changesAnswers() ? encoded -> outer.answer(answer(encoded)) : answers);
+  }
+
+  /// If not, a response can be passed on in pieces.
+  boolean changesAnswers() {
+    return !answers.equals(UNCHANGED);
   }
 
   byte[] request(byte[] encoded) {

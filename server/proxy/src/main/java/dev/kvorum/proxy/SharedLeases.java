@@ -8,24 +8,21 @@ import dev.kvorum.api.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvorum.member.lease.RenewalStream;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.Reply;
-import io.grpc.CallOptions;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.netty.util.concurrent.EventExecutor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Renews leases for clients, so that members hold no stream for each, and get one renewal for a lease that many
 /// clients renew.
 ///
 /// All of it is owned by one loop.
-final class SharedLeases implements ServerCallHandler<byte[], byte[]> {
+final class SharedLeases implements ServerCallAdapter.Handler {
   static final String METHOD = "etcdserverpb.Lease/LeaseKeepAlive";
 
   /// Longer than a member takes to say that it has no leader.
-  private static final long PATIENCE_SECONDS = 10;
+  private static final long PATIENCE_MILLIS = 10_000;
 
   private final MemoryBudget memory;
   private final EventExecutor home;
@@ -34,31 +31,27 @@ final class SharedLeases implements ServerCallHandler<byte[], byte[]> {
   SharedLeases(Members members, MemoryBudget memory, EventExecutor home) {
     this.memory = memory;
     this.home = home;
-    this.calls = new RenewalCalls(() -> members.call(ForwardedCalls.method(METHOD), callOptions()), home);
+    this.calls = new RenewalCalls(() -> new ShortCall(members, METHOD, PATIENCE_MILLIS, home), home);
   }
 
   @Override
-  public ServerCall.Listener<byte[]> startCall(ServerCall<byte[], byte[]> client, Metadata headers) {
-    client.sendHeaders(new Metadata());
+  public ServerCall.Listener<byte[]> startCall(ServerCallAdapter client, Metadata headers) {
+    client.sendHeaders();
     ClientStream stream = new ClientStream(client, headers);
     stream.onReady();
     return stream;
   }
 
-  private CallOptions callOptions() {
-    return CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS).withExecutor(home);
-  }
-
   /// A client's stream, which is pipelined as on a member.
   private final class ClientStream extends ServerCall.Listener<byte[]>
       implements RenewalStream.Transport<LeaseKeepAliveRequest> {
-    private final ServerCall<byte[], byte[]> client;
+    private final ServerCallAdapter client;
     private final Metadata headers;
     private final ClientMetadata metadata;
     private final RenewalStream<LeaseKeepAliveRequest> renewals;
     private final RequestQueue requests;
 
-    ClientStream(ServerCall<byte[], byte[]> client, Metadata headers) {
+    ClientStream(ServerCallAdapter client, Metadata headers) {
       this.client = client;
       this.headers = headers;
       this.metadata = ClientMetadata.of(headers);
@@ -119,14 +112,14 @@ final class SharedLeases implements ServerCallHandler<byte[], byte[]> {
 
     @Override
     public void send(LeaseKeepAliveRequest request, Encoded response) {
-      client.sendMessage(response.toByteArray());
+      client.sendMessage(response);
     }
 
     @Override
     public void end(@Nullable EtcdException why) {
       close();
       Status status = why == null ? Status.OK : Status.fromCodeValue(why.code().number()).withDescription(why.text());
-      client.close(status, new Metadata());
+      client.close(status);
     }
   }
 }

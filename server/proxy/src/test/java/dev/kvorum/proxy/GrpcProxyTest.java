@@ -146,7 +146,7 @@ class GrpcProxyTest {
   @Test
   void inspectionIsForwardedOnlyWithoutANamespace() throws Exception {
     KVGrpc.newBlockingStub(to(member)).put(put("outside"));
-    var usage = ForwardedCalls.method("inspectpb.Keyspace/Usage");
+    var usage = TestProxy.rawMethod("inspectpb.Keyspace/Usage");
     Channel inside = through("--namespace=ns/");
     assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(inside, usage, CallOptions.DEFAULT, new byte[0]))
         .hasMessageContainingAll("UNIMPLEMENTED", "--namespace");

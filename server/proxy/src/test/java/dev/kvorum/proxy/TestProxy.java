@@ -8,6 +8,11 @@ import dev.kvorum.server.config.StartRequest;
 import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.testing.Ports;
+import io.grpc.MethodDescriptor;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +28,30 @@ public final class TestProxy {
     GrpcProxy proxy = new GrpcProxy(config(port, flags), loops, Connections.unlimited());
     proxy.start();
     return proxy;
+  }
+
+  /// Describes any method, with its messages as bytes.
+  static MethodDescriptor<byte[], byte[]> rawMethod(String fullName) {
+    MethodDescriptor.Marshaller<byte[]> bytes =
+        new MethodDescriptor.Marshaller<>() {
+          @Override
+          public InputStream stream(byte[] message) {
+            return new ByteArrayInputStream(message);
+          }
+
+          @Override
+          public byte[] parse(InputStream stream) {
+            try {
+              return stream.readAllBytes();
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          }
+        };
+    return MethodDescriptor.newBuilder(bytes, bytes)
+        .setFullMethodName(fullName)
+        .setType(MethodDescriptor.MethodType.UNKNOWN)
+        .build();
   }
 
   static ProxyConfig config(int port, String... flags) {
