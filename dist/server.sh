@@ -1,9 +1,9 @@
 # The options of the server's JVM. Sourced after jvm.sh, by bin/etcd and by the training of its cache (dist/pack).
 # ADR 8 explains the memory and the collector, and ADR 14 the compilers.
 
-# One pool of network buffers, with chunks of 1 MiB. A thread keeps few free buffers for itself, and none of the large
-# ones in which the JDK copies from the heap to a file.
-buffers="-Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=7
+# One pool of network buffers, with chunks of 1 MiB. The gRPC clients of the training use it too. A thread keeps
+# few free buffers for itself, and none of the large ones in which the JDK copies from the heap to a file.
+buffers="-Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=7 -Dio.grpc.netty.useCustomAllocator=false
   -Dio.netty.allocator.smallCacheSize=4 -Dio.netty.allocator.normalCacheSize=2 -Djdk.nio.maxCachedBufferSize=262144"
 
 # With less inlining, C2 needs less than half the time. The compilers free their memory in pieces that the C library

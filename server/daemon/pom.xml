@@ -21,6 +21,11 @@
       <artifactId>proxy</artifactId>
     </dependency>
     <dependency>
+      <!-- for TrainingClients -->
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.kvorum</groupId>
       <artifactId>console</artifactId>
       <scope>runtime</scope>

@@ -6,6 +6,8 @@ import dev.kvorum.api.etcdserverpb.ResponseHeader;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
+import dev.kvorum.member.request.ClientId;
+import dev.kvorum.member.request.Protection;
 import dev.kvorum.member.watch.ResumingClient;
 import dev.kvorum.node.call.SendAway;
 import io.grpc.Metadata;
@@ -25,9 +27,14 @@ final class ClientWatches extends ServerCall.Listener<byte[]> {
   /// Keeps the proxy from calling in a tight loop while members refuse it.
   private static final long RESUME_MILLIS = 100;
 
+  /// Clients resume their watches after this code. A refused create request would end its watch for good.
+  private static final Status NO_MEMORY =
+      Status.UNAVAILABLE.withDescription("the proxy has no memory for more watches");
+
   private final JoinedWatches watches;
   private final EventExecutor home;
   private final ServerCallAdapter client;
+  private final ClientId clientId;
   private final Metadata headers;
   private final ClientMetadata metadata;
   private final RequestQueue requests;
@@ -48,6 +55,7 @@ final class ClientWatches extends ServerCall.Listener<byte[]> {
     this.watches = watches;
     this.home = watches.home();
     this.client = client;
+    this.clientId = client.clientId();
     this.headers = headers;
     this.metadata = ClientMetadata.of(headers);
     this.backlog = new WatchBacklog(client, watches.memory().budget(), watches.slowWatchers());
@@ -140,6 +148,11 @@ final class ClientWatches extends ServerCall.Listener<byte[]> {
     }
     long given = id == 0 ? freeId() : id;
     Follower follower = new Follower(this, given, request);
+    if (!watches.memory().budget().tryOpenStream(clientId, follower.bytes())) {
+      watches.memory().budget().count(Protection.REFUSAL);
+      fail(NO_MEMORY);
+      return;
+    }
     followers.put(given, follower);
     wantsFragments |= request.getFragment();
     watches.route(follower);
@@ -163,6 +176,7 @@ final class ClientWatches extends ServerCall.Listener<byte[]> {
 
   void remove(Follower follower) {
     followers.remove(follower.id());
+    watches.memory().budget().closeStream(clientId, follower.bytes());
     suspended.remove(follower);
     follower.end();
   }

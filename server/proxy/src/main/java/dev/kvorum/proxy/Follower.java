@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// One watch as its client sees it: keys, and the revision from which it wants events. The client does not notice when
 /// the follower moves from one [UpstreamWatch] to another. Owned by the loop of [JoinedWatches].
 final class Follower {
+  /// An estimate of what a follower and its upstream watch take, besides the keys.
+  private static final int FIXED_BYTES = 768;
+
   private final ClientWatches client;
   private final long id;
   private final WatchCreateRequest keys;
@@ -41,6 +44,11 @@ final class Follower {
 
   long id() {
     return id;
+  }
+
+  /// What it counts in the memory of connections.
+  long bytes() {
+    return FIXED_BYTES + (long) keys.getSerializedSize();
   }
 
   /// The request without its ID and start revision.

@@ -2,6 +2,8 @@ package dev.kvorum.proxy;
 
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.member.request.ClientId;
+import dev.kvorum.member.request.Login;
 import dev.kvorum.node.call.CallListener;
 import dev.kvorum.node.call.CallObserver;
 import dev.kvorum.server.front.GrpcCall;
@@ -37,6 +39,11 @@ final class ServerCallAdapter implements CallListener {
     ServerCallAdapter adapter = new ServerCallAdapter(call, observer);
     adapter.listener = handler.startCall(adapter, RequestMetadata.of(call.headers()));
     return adapter;
+  }
+
+  /// On the call's loop.
+  ClientId clientId() {
+    return ClientId.of(Login.NOBODY, call.certificateName(), call.remoteAddress());
   }
 
   void request(int count) {

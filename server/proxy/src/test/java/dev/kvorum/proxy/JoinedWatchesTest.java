@@ -168,6 +168,21 @@ class JoinedWatchesTest {
   }
 
   @Test
+  void aClientWithTooManyWatchesLosesOnlyItsOwnStream() throws Exception {
+    Call<WatchRequest, WatchResponse> quiet = watch("k", 0);
+    Call<WatchRequest, WatchResponse> greedy = proxy.call(WatchGrpc.getWatchMethod());
+    greedy.readAll();
+    for (int i = 0; i < 20_000; i++) {
+      greedy.send(create("k", 0));
+    }
+
+    assertThat(greedy.end().getDescription()).isEqualTo("the proxy has no memory for more watches");
+    assertThat(proxy.memory.actions(Protection.REFUSAL)).isOne();
+    long next = proxy.put("k", 1);
+    assertEvents(quiet, next, next);
+  }
+
+  @Test
   void aLongHistoryIsReadAtTheClientsPace() throws Exception {
     long first = proxy.put("k", 1);
     long last = first;

@@ -127,6 +127,10 @@ final class ProxiedMember implements AutoCloseable {
       return this;
     }
 
+    void readAll() {
+      call.request(Integer.MAX_VALUE);
+    }
+
     A next() throws InterruptedException {
       call.request(1);
       return Objects.requireNonNull(responses.poll(20, TimeUnit.SECONDS), () -> "no response: " + status);
