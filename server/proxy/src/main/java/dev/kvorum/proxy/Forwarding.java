@@ -34,7 +34,8 @@ final class Forwarding implements CallListener {
   private final Runnable retry;
   /// Null until the first request is complete, so that a slow upload holds nothing at a member.
   private @Nullable UpstreamCall member;
-  private long chargedBytes;
+  private int windowBytes = UpstreamConnection.STREAM_WINDOW_BYTES;
+  private int chargedWindowBytes;
   private long passedBytes;
   private boolean mayWait;
   private boolean hasEnded;
@@ -102,6 +103,7 @@ final class Forwarding implements CallListener {
     if (!hasEnded) {
       hasEnded = true;
       observer.ended(code);
+      memory.budget().give(chargedWindowBytes);
       if (mayWait) {
         memory.stopWaiting(retry);
       }
@@ -117,29 +119,35 @@ final class Forwarding implements CallListener {
     end(READS.contains(client.method()) ? why : Status.UNKNOWN.withDescription(text));
   }
 
-  /// Raises the call's charge, which lasts until the call ends, and lets the member send that much ahead.
-  private void chargeUpTo(long bytes) {
-    if (bytes > chargedBytes) {
-      chargedBytes = bytes;
-      client.account().lifetime().chargeAnswer(bytes, () -> {});
-      member().widenWindowTo(bytes);
-    }
+  /// Lets the member send that much ahead of the client.
+  private void widenWindowTo(long bytes) {
+    windowBytes = Math.clamp(bytes, windowBytes, UpstreamConnection.WINDOW_BYTES_MAX);
+    member().widenWindowTo(windowBytes);
+  }
+
+  /// Not as a part of the call's response, whose charge ends when the front moves it to the temporary file.
+  private void chargeWindow() {
+    memory.budget().force(windowBytes - chargedWindowBytes);
+    chargedWindowBytes = windowBytes;
   }
 
   /// The window of a long response grows while memory allows it, so that a distant member can fill the link.
   private void passed(int bytes) {
     passedBytes += bytes;
-    long window = Math.max(chargedBytes, ResponseMemory.SMALL_BYTES);
-    boolean isOutgrown = passedBytes > 2 * window && window < UpstreamConnection.WINDOW_BYTES_MAX;
-    if (isOutgrown && memory.fitsWithoutPressure(window)) {
-      chargeUpTo(2 * window);
+    if (passedBytes > 2L * windowBytes && memory.fitsWithoutPressure(2L * windowBytes - chargedWindowBytes)) {
+      widenWindowTo(2L * windowBytes);
+      chargeWindow();
     }
   }
 
   private final class FromMember implements ResponseReader.Listener {
     @Override
     public boolean isReady() {
-      return client.isReady();
+      if (client.isReady()) {
+        return true;
+      }
+      chargeWindow(); // it fills while the client does not read
+      return false;
     }
 
     @Override
@@ -149,7 +157,8 @@ final class Forwarding implements CallListener {
         dropResponse(refusal);
         return Delivery.LATER;
       }
-      if (size > Math.max(chargedBytes, ResponseMemory.SMALL_BYTES)) {
+      client.account().lifetime().refundAnswer(); // the client has read the previous message
+      if (size > windowBytes) {
         if (rewriting.changesAnswers()) {
           mayWait = true;
           if (!memory.hasRoom(size, retry, Protection.RESPONSE_WAIT)) {
@@ -158,14 +167,16 @@ final class Forwarding implements CallListener {
         } else if (!memory.fitsWithoutPressure(size)) {
           return startPieces(size);
         }
+        widenWindowTo(size);
       }
-      chargeUpTo(size <= AnswerMemory.SMALL_BYTES ? 0 : size);
+      if (size > AnswerMemory.SMALL_BYTES) {
+        client.account().lifetime().chargeAnswer(size, () -> {});
+      }
       return Delivery.WHOLE;
     }
 
     private Delivery startPieces(int size) {
       memory.budget().count(Protection.RESPONSE_WAIT);
-      chargeUpTo(ResponseMemory.SMALL_BYTES);
       observer.sent(size);
       client.startMessage(size);
       return Delivery.PIECES;
