@@ -18,6 +18,7 @@ import dev.kvorum.member.cluster.DowngradeService;
 import dev.kvorum.member.cluster.ReadReplicas;
 import dev.kvorum.member.concurrency.Turns;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.consensus.LeaderTransfers;
 import dev.kvorum.member.host.AuditListener;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.HealingLog;
@@ -268,6 +269,10 @@ public final class Member {
     return replica.placement.status();
   }
 
+  public LeaderTransfers transfers() {
+    return replica.raftLoop.transfers();
+  }
+
   public Damage damage() {
     return replica.damage;
   }
@@ -401,10 +406,10 @@ public final class Member {
     return turns;
   }
 
-  /// Before a planned stop, passes the leadership, the proposals of other members and the remaining TTLs to another
-  /// member. `done` runs on any thread, within [MemberConfig#handOverNanosMax].
+  /// Before a planned stop, passes the leadership and the proposals of other members to another member. `done` runs on
+  /// any thread, within [MemberConfig#handOverNanosMax].
   public void handOver(Runnable done) {
-    replica.raftLoop.handOver(replica.leaseKeeper::awaitFetch, done);
+    replica.raftLoop.handOver(done);
   }
 
   /// Stops the loops and closes the files. Acknowledged writes are already durable. A second call does nothing.

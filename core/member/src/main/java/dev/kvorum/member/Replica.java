@@ -7,6 +7,7 @@ import dev.kvorum.member.apply.AppliedState;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.apply.RequestTimes;
 import dev.kvorum.member.apply.Waiter;
+import dev.kvorum.member.apply.Waiters;
 import dev.kvorum.member.auth.AuthLog;
 import dev.kvorum.member.bootstrap.Bootstrap;
 import dev.kvorum.member.bootstrap.MemberDirectory;
@@ -63,6 +64,7 @@ import dev.kvorum.state.keys.Changes;
 import dev.kvorum.state.keys.Event;
 import dev.kvorum.state.lease.LeaseExpiry;
 import dev.kvorum.state.membership.MemberIds;
+import dev.kvorum.state.request.Request;
 import dev.kvorum.state.schema.Version;
 import java.io.IOException;
 import java.util.List;
@@ -144,8 +146,8 @@ final class Replica {
         new LogLoop(world, config, boot.wal(), boot.snapStore(), boot.snapshotIndex(), context.meters(), this::halt);
     this.applyLoop =
         new ApplyLoop(
-            world, machine, this::takeWaiter, fairness, new Effects(), times, boot.snapshotIndex(), boot.snapshotTerm(),
-            this::halt);
+            world, machine, new PipelineWaiters(), fairness, new Effects(), times, boot.snapshotIndex(),
+            boot.snapshotTerm(), this::halt);
     this.backendLoop =
         new BackendLoop(world, config, machine.backend(), context.meters(), this::halt);
     this.jobs =
@@ -158,7 +160,7 @@ final class Replica {
             context, config, boot.node(), boot.log(), logLoop, applyLoop, snapshotSending, jobs.memory(),
             backendLoop.progress(), this::peerView, this::haltRaft);
     this.readIndex = new ReadIndex(fairness, config, boot.node(), raftLoop, applyLoop, ids, context.meters());
-    this.pipeline = new WritePipeline(context, config, boot.node(), raftLoop, readIndex, fairness, state::view);
+    this.pipeline = new WritePipeline(context, config, boot.node(), raftLoop, readIndex, fairness, state);
     raftLoop.serve(readIndex, pipeline);
 
     this.headers = new Headers(boot.clusterId(), memberId, () -> raftLoop.status().term());
@@ -271,8 +273,17 @@ final class Replica {
     return ready;
   }
 
-  private @Nullable Waiter takeWaiter(long id) {
-    return pipeline.take(id);
+  /// The apply loop is created before the pipeline.
+  private final class PipelineWaiters implements Waiters {
+    @Override
+    public @Nullable Waiter take(long id) {
+      return pipeline.take(id);
+    }
+
+    @Override
+    public void unawaited(Request request, int bytes) {
+      pipeline.unawaited(request, bytes);
+    }
   }
 
   private PeerView peerView() {

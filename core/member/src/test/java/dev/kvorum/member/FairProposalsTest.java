@@ -2,7 +2,6 @@ package dev.kvorum.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.api.etcdserverpb.DeleteRangeResponse;
 import dev.kvorum.api.etcdserverpb.PutResponse;
 import dev.kvorum.api.etcdserverpb.TxnResponse;
 import dev.kvorum.env.Bytes;
@@ -11,6 +10,7 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Delays;
 import dev.kvorum.member.request.Lifetime;
+import dev.kvorum.member.request.Protection;
 import dev.kvorum.member.request.Resource;
 import dev.kvorum.state.request.Compare;
 import dev.kvorum.state.request.Request;
@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ class FairProposalsTest {
   private static final Caller NOISY = new Caller(null, null, "10.0.0.1:1", Runnable::run);
   private static final Caller QUIET = new Caller(null, null, "10.0.0.1:2", Runnable::run);
   private static final int FLOOD = 2_000;
+  private static final int KEYS = 512;
 
   @TempDir Path directory;
 
@@ -39,7 +41,7 @@ class FairProposalsTest {
   }
 
   private static Delays.Totals totals(LiveMember live) {
-    return live.member.fairness().delays().totals(Resource.LOG);
+    return live.member.fairness().delays().totals(Resource.APPLY);
   }
 
   /// A long election timeout also gives requests a long timeout.
@@ -47,8 +49,7 @@ class FairProposalsTest {
     return LiveMember.config(directory).withRaft(raft -> raft.withElectionTicks(3_000));
   }
 
-  /// @return how many of the noisy client's earlier puts are applied before the quiet client's put
-  private static long putsAheadOfTheQuietOne(LiveMember live) throws Exception {
+  private static void floodBesideAQuietPut(LiveMember live) throws Exception {
     List<CompletableFuture<byte[]>> noisy = new ArrayList<>();
     CompletableFuture<byte[]> quiet;
     try (var _ = new HeldApplyLoop(live.member)) {
@@ -60,88 +61,89 @@ class FairProposalsTest {
     for (CompletableFuture<byte[]> put : noisy) {
       LiveMember.await(put);
     }
-    return PutResponse.parseFrom(LiveMember.await(quiet)).getHeader().getRevision() - 2;
+    LiveMember.await(quiet);
+  }
+
+  /// These keys make a compare or a deletion costly.
+  private LiveMember startWithKeys(boolean isFair) throws Exception {
+    BatchSizes sizes = BatchSizes.DEFAULT.withAdmission(2_000, 2_048, 100);
+    LiveMember live = LiveMember.start(config().withBatches(sizes).withRequests(requests -> requests.withFair(isFair)));
+    for (CompletableFuture<byte[]> put : IntStream.range(0, KEYS).mapToObj(i -> put(live, NOISY, "a" + i)).toList()) {
+      LiveMember.await(put);
+    }
+    return live;
+  }
+
+  /// @return how many of three costly writes are applied before a later put
+  private static long costlyWritesAheadOfAPut(LiveMember live) throws Exception {
+    long before = live.member.currentRevision();
+    List<CompletableFuture<byte[]>> costly;
+    CompletableFuture<byte[]> quiet;
+    try (var _ = new HeldApplyLoop(live.member)) {
+      long committed = live.member.committedIndex();
+      costly = List.of(compareRevisions(live, "a"), compareRevisions(live, "a"), compareRevisions(live, "a"));
+      quiet = put(live, NOISY, "later");
+      Await.until("two commits", () -> live.member.committedIndex() >= committed + 2);
+    }
+    for (CompletableFuture<byte[]> txn : costly) {
+      assertThat(TxnResponse.parseFrom(LiveMember.await(txn)).getSucceeded()).isTrue();
+    }
+    return PutResponse.parseFrom(LiveMember.await(quiet)).getHeader().getRevision() - before - 1;
   }
 
   @Test
-  void aQuietPutOvertakesTheFloodOfAnotherConnectionAndNothingIsRefused() throws Exception {
-    try (LiveMember live = LiveMember.start(config())) {
-      assertThat(putsAheadOfTheQuietOne(live)).isLessThan(FLOOD / 4);
-      assertThat(totals(live).delayed()).isGreaterThan(FLOOD / 2);
+  void theCostlyWritesOfALoneClientEnterTheLogAtOnce() throws Exception {
+    try (LiveMember live = startWithKeys(true)) {
+      assertThat(costlyWritesAheadOfAPut(live)).isEqualTo(3);
+      assertThat(live.member.memory().actions(Protection.COSTLY_WRITE)).isZero();
     }
   }
 
   @Test
-  void withoutFairAdmissionItWaitsBehindTheFlood() throws Exception {
-    MemberConfig config = config().withRequests(requests -> requests.withFair(false));
-    try (LiveMember live = LiveMember.start(config)) {
-      assertThat(putsAheadOfTheQuietOne(live)).isEqualTo(FLOOD);
+  void costlyWritesEnterTheLogOneAtATimeOnceAQuietClientHasWaited() throws Exception {
+    try (LiveMember live = startWithKeys(true)) {
+      floodBesideAQuietPut(live);
+
+      assertThat(costlyWritesAheadOfAPut(live)).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void costlyWritesEnterTheLogOneAtATimeWhileThereAreLeases() throws Exception {
+    try (LiveMember live = startWithKeys(true)) {
+      live.grant(1, 3_600);
+
+      assertThat(costlyWritesAheadOfAPut(live)).isEqualTo(1);
+      assertThat(live.member.memory().actions(Protection.COSTLY_WRITE)).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void withoutFairAdmissionNoWriteWaits() throws Exception {
+    try (LiveMember live = startWithKeys(false)) {
+      live.grant(1, 3_600);
+      floodBesideAQuietPut(live);
+      floodBesideAQuietPut(live);
+
+      assertThat(costlyWritesAheadOfAPut(live)).isEqualTo(3);
+      assertThat(live.member.memory().actions(Protection.WRITE_WINDOW)).isZero();
     }
   }
 
   @Test
   void aWaitingWriteWhoseClientHasGoneIsNotProposed() throws Exception {
-    try (LiveMember live = LiveMember.start(config())) {
-      List<CompletableFuture<byte[]>> noisy = new ArrayList<>();
+    try (LiveMember live = startWithKeys(true)) {
+      live.grant(1, 3_600);
       try (var _ = new HeldApplyLoop(live.member)) {
-        for (int i = 0; i < FLOOD; i++) {
-          noisy.add(put(live, NOISY, "noisy" + i));
-        }
+        var _ = compareRevisions(live, "a");
         Lifetime lifetime = new Lifetime(null, 1);
-        var _ = put(live, NOISY.with(lifetime), "abandoned");
+        var _ = deletePrefix(live, NOISY.with(lifetime), "a");
         lifetime.end();
         Await.until("the write is dropped", () -> totals(live).dropped() == 1);
       }
-      for (CompletableFuture<byte[]> put : noisy) {
-        LiveMember.await(put);
-      }
+      LiveMember.await(compareRevisions(live, "a"));
 
-      assertThat(live.all().getCount()).isEqualTo(FLOOD);
-    }
-  }
-
-  @Test
-  void largeDeletionsThroughDifferentMembersEnterTheLogOneAtATime() throws Exception {
-    BatchSizes tenKeysAreCostly = BatchSizes.DEFAULT.withAdmission(2_000, 64, 100);
-    try (LiveCluster cluster = LiveCluster.found(directory, 3, config -> config.withBatches(tenKeysAreCostly))) {
-      LiveMember leader = cluster.leader();
-      List<LiveMember> followers = cluster.members.stream().filter(member -> !member.equals(leader)).toList();
-      for (int i = 0; i < 10; i++) {
-        leader.put("a" + i, "v");
-        leader.put("b" + i, "v");
-      }
-      cluster.awaitApplied();
-      CompletableFuture<byte[]> second;
-      try (var _ = new HeldApplyLoop(leader.member)) {
-        LiveMember.await(deletePrefix(followers.getFirst(), "a"));
-        second = deletePrefix(followers.getLast(), "b");
-        LiveMember.await(put(followers.getLast(), QUIET, "quiet"));
-        assertThat(second).isNotDone();
-      }
-
-      assertThat(DeleteRangeResponse.parseFrom(LiveMember.await(second)).getDeleted()).isEqualTo(10);
-    }
-  }
-
-  @Test
-  void comparesOfManyRevisionsThroughAFollowerWaitForASlowerLeader() throws Exception {
-    BatchSizes twentyKeysAreCostly = BatchSizes.DEFAULT.withAdmission(2_000, 64, 100);
-    try (LiveCluster cluster = LiveCluster.found(directory, 3, config -> config.withBatches(twentyKeysAreCostly))) {
-      LiveMember leader = cluster.leader();
-      LiveMember follower = cluster.members.stream().filter(member -> !member.equals(leader)).findAny().orElseThrow();
-      for (int i = 0; i < 20; i++) {
-        leader.put("a" + i, "v");
-      }
-      cluster.awaitApplied();
-      CompletableFuture<byte[]> second;
-      try (var _ = new HeldApplyLoop(leader.member)) {
-        LiveMember.await(compareRevisions(follower, "a"));
-        second = compareRevisions(follower, "a");
-        LiveMember.await(put(follower, QUIET, "quiet"));
-        assertThat(second).isNotDone();
-      }
-
-      assertThat(TxnResponse.parseFrom(LiveMember.await(second)).getSucceeded()).isTrue();
+      assertThat(live.all().getCount()).isEqualTo(KEYS + 1);
     }
   }
 
@@ -151,8 +153,8 @@ class FairProposalsTest {
     return LiveMember.call(reply -> live.member.kv().txn(txn, NOISY, reply));
   }
 
-  private static CompletableFuture<byte[]> deletePrefix(LiveMember live, String prefix) {
+  private static CompletableFuture<byte[]> deletePrefix(LiveMember live, Caller caller, String prefix) {
     Request.DeleteRange delete = Request.DeleteRange.of(Bytes.utf8(prefix), Bytes.utf8(prefix + "~"));
-    return LiveMember.call(reply -> live.member.kv().deleteRange(delete, NOISY, reply));
+    return LiveMember.call(reply -> live.member.kv().deleteRange(delete, caller, reply));
   }
 }

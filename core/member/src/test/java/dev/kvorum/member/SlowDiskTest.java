@@ -1,6 +1,7 @@
 package dev.kvorum.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.config.MemberConfig;
@@ -11,6 +12,7 @@ import dev.kvorum.member.request.MemoryPlan.Part;
 import dev.kvorum.member.request.Resource;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.Message;
+import dev.kvorum.raft.RaftConfig;
 import dev.kvorum.state.RequestCodec;
 import dev.kvorum.state.RequestHeader;
 import dev.kvorum.state.membership.MemberIds;
@@ -103,7 +105,7 @@ class SlowDiskTest {
       }
       live.put("small", "v");
       assertThat(live.all().getCount() * VALUE.length()).isLessThan(memory.share(Part.WRITES));
-      assertThat(memory.usedBytes()).as("the waiting writes are charged").isGreaterThanOrEqualTo(10L * VALUE.length());
+      assertThat(memory.usedBytes()).as("the waiting writes are charged").isGreaterThanOrEqualTo(8L * VALUE.length());
       goesOn.countDown();
       for (CompletableFuture<byte[]> put : puts) {
         LiveMember.await(put);
@@ -131,6 +133,23 @@ class SlowDiskTest {
       goesOn.countDown();
     }
     assertThat(memory.usedBytes()).isZero();
+  }
+
+  @Test
+  void aForwardedProposalThatRaftRefusesWaitsUntilRaftTakesIt() throws Exception {
+    String small = "x".repeat(3_000);
+    RaftConfig.Limits oneUncommitted = new RaftConfig.Limits(1 << 20, 1 << 20, 102_000, 512, 0);
+    MemberConfig config = LiveMember.config(directory).withRaft(raft -> raft.withLimits(oneUncommitted));
+    try (LiveMember live = LiveMember.start(config, faults.disk)) {
+      hang(".wal");
+      var _ = live.putSoon("first", VALUE);
+      assertThat(hangs.await(30, TimeUnit.SECONDS)).isTrue();
+      live.member.peers().receive(new Message.Propose(id, 1, List.of(put(0, 0, "forwarded", small))));
+      assertThatThrownBy(() -> live.put("own", small)).hasMessageContaining("raft proposal dropped");
+      goesOn.countDown();
+
+      Await.until("the forwarded put", () -> live.member.currentRevision() == 3);
+    }
   }
 
   /// etcd's leader sends 512 messages ahead.

@@ -20,7 +20,6 @@ class StarvationRunTest {
           "admission: delay for WORKERS",
           "admission: drop for LOG",
           "admission: drop for WORKERS",
-          "admission: refusal for LOG",
           "admission: reserve of slots",
           "admission: reserve of the window",
           "admission: grown window",

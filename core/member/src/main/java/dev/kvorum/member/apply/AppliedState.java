@@ -48,6 +48,15 @@ public final class AppliedState {
     }
   }
 
+  public boolean hasLeases() {
+    return machine.leases().hasAny();
+  }
+
+  /// See [dev.kvorum.state.lease.Leases#roughKeyCount].
+  public long roughKeyCountOfLease(long id) {
+    return machine.leases().roughKeyCount(id);
+  }
+
   public BackendSize backendSize() {
     return machine.backend().size();
   }

@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +43,7 @@ public final class ApplyLoop {
   private final Loop loop;
   private final Failpoints failpoints;
   private final StateMachine machine;
-  private final LongFunction<@Nullable Waiter> waiters;
+  private final Waiters waiters;
   private final EffectHandler effects;
   private final RequestTimes times;
   private final AppliedWaits blocked;
@@ -123,11 +122,10 @@ public final class ApplyLoop {
 
   private record Done(Waiter waiter, ApplyOutcome outcome) {}
 
-  /// @param waiters takes the waiter of a request ID
   public ApplyLoop(
       World world,
       StateMachine machine,
-      LongFunction<@Nullable Waiter> waiters,
+      Waiters waiters,
       Fairness fairness,
       EffectHandler effects,
       RequestTimes times,
@@ -333,10 +331,12 @@ public final class ApplyLoop {
   }
 
   private void applyRequest(Entry entry, Proposal proposal, CommitTime time) throws IOException {
-    Waiter waiter = waiters.apply(proposal.header().id());
+    Waiter waiter = waiters.take(proposal.header().id());
     applying = waiter;
     if (waiter != null) {
       waiter.committed(time);
+    } else {
+      waiters.unawaited(proposal.request(), entry.data().size());
     }
     long begun = times.now();
     ApplyOutcome outcome =
@@ -357,7 +357,7 @@ public final class ApplyLoop {
   private void applyConfChange(Entry entry, Source from) throws IOException {
     ConfChange.V1 change = ConfChangeCodec.decodeV1(entry.data());
     MembershipChange membership = Memberships.ofRaft(change);
-    Waiter waiter = waiters.apply(change.id());
+    Waiter waiter = waiters.take(change.id());
     applying = waiter;
     ApplyOutcome outcome =
         machine.applier().applyMembershipChange(entry.index(), entry.term(), membership);

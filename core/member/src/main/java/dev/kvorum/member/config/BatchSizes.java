@@ -13,7 +13,7 @@ import dev.kvorum.state.StateOptions;
 /// @param changesHeld a request with more changes keeps no events in memory, and watchers read them from history
 /// @param inlineKeys a read of more keys runs on a worker
 /// @param windowCost the smallest window for a member's proposals in Raft; an entry costs its bytes and 1,024
-/// @param waitingRequests in the queue for the log, and in the queue for the workers
+/// @param waitingRequests in the queue for the workers
 public record BatchSizes(
     int defragmentKeys,
     int indexLeaves,

@@ -19,8 +19,16 @@ public final class LeaderTransfers {
   private final Loop loop;
   private final LeadershipLog log;
   private volatile @Nullable Successors successors;
-  private volatile long plannedTerm;
+  private volatile long offeredTerm;
   private volatile Message.@Nullable TimeoutNow invitation;
+
+  /// What the next leader gives each lease.
+  public enum Ttls {
+    /// As in etcd. Clients count on it at a stop, because they may know no other member.
+    WHOLE,
+    /// For transfers that etcd would not have made, which would otherwise keep abandoned leases alive.
+    REMAINING
+  }
 
   /// Chooses the next leader when this one cannot go on. Called on the raft loop; 0 means that no voter is in reach.
   public interface Successors {
@@ -41,7 +49,7 @@ public final class LeaderTransfers {
 
   /// Runs `done` once `target` leads, or `refused` if this member does not lead or the transfer takes too long. Any
   /// thread; answered on the raft loop.
-  public void transferTo(long target, Runnable done, Consumer<EtcdException> refused) {
+  public void transferTo(long target, Ttls ttls, Runnable done, Consumer<EtcdException> refused) {
     loop.execute(
         () -> {
           if (!node.isLeader()) {
@@ -49,7 +57,7 @@ public final class LeaderTransfers {
             return;
           }
           long begun = clock.nanos();
-          begin(target);
+          begin(target, ttls);
           Runnable finished =
               () -> {
                 log.transferred(target, clock.nanos() - begun);
@@ -59,16 +67,16 @@ public final class LeaderTransfers {
         });
   }
 
-  /// Begins a planned transfer. Raft gives it up after an election timeout, or later if syncs are slow.
-  void begin(long target) {
-    plannedTerm = node.term();
+  /// Begins a transfer. Raft gives it up after an election timeout, or later if syncs are slow.
+  void begin(long target, Ttls ttls) {
+    offeredTerm = ttls == Ttls.REMAINING ? node.term() : 0;
     log.transferring(target);
     node.transferLeader(target);
   }
 
-  /// Whether this member has begun its last planned transfer in `term`. A resignation is not planned. Any thread.
-  public boolean wasPlannedIn(long term) {
-    return term != 0 && plannedTerm == term;
+  /// Whether this member has begun its last transfer in `term`, and with [Ttls#REMAINING]. Any thread.
+  public boolean offersTtlsOf(long term) {
+    return term != 0 && offeredTerm == term;
   }
 
   /// The leader asks this member to take over.
@@ -96,9 +104,7 @@ public final class LeaderTransfers {
 
   /// Begins the transfer of a stalled leader. It passes on no TTLs, because this member may have missed renewals.
   public void resign(long target) {
-    plannedTerm = 0;
-    log.transferring(target);
-    node.transferLeader(target);
+    begin(target, Ttls.WHOLE);
   }
 
   /// For a stalled leader whose transfer has failed. The election that follows takes longer than a transfer.

@@ -11,11 +11,9 @@ import dev.kvorum.raft.RawNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /// Takes a member out of its cluster before a stop, so that no write of another member is lost with it. Owned by the
 /// raft loop.
@@ -38,12 +36,6 @@ public final class PlannedStop {
     DONE
   }
 
-  /// Other state that the next leader fetches from this member.
-  public interface Fetch {
-    /// Runs `done`, on any thread, when `successor` needs this member no longer. Called on the raft loop.
-    void await(long successor, Runnable done);
-  }
-
   private final RawNode node;
   private final MemberConfig config;
   private final Clock clock;
@@ -60,14 +52,12 @@ public final class PlannedStop {
   private final Set<Long> senders = new TreeSet<>();
   private final List<Runnable> waiting = new ArrayList<>();
   private Stage stage = Stage.RUNNING;
-  private @Nullable Fetch fetch;
 
   /// The last term in which this member has led, or 0.
   private long ledTerm;
   private long begunNanos;
   private long collectingSinceNanos;
   private boolean isConfirmed;
-  private boolean isFetched;
 
   PlannedStop(
       RawNode node, MemberConfig config, Clock clock, Loop loop, PeerLinks links, LeaderTransfers transfers,
@@ -82,12 +72,11 @@ public final class PlannedStop {
   }
 
   /// Runs `done` when this member may stop, after [MemberConfig#handOverNanosMax] at the latest.
-  void begin(boolean isSoleVoter, Fetch byNextLeader, Runnable done) {
+  void begin(boolean isSoleVoter, Runnable done) {
     waiting.add(done);
     if (stage == Stage.DONE) {
       end();
     } else if (stage == Stage.RUNNING) {
-      fetch = byNextLeader;
       begunNanos = clock.nanos();
       stage = Stage.TRANSFERRING;
       noteLeadership();
@@ -181,7 +170,7 @@ public final class PlannedStop {
     if (target == 0 || !triedTargets.add(target)) {
       giveUp("no other voter takes over");
     } else {
-      transfers.begin(target);
+      transfers.begin(target, LeaderTransfers.Ttls.WHOLE);
     }
   }
 
@@ -201,7 +190,7 @@ public final class PlannedStop {
       stage = Stage.CONFIRMING;
       reads.await(Caller.member(loop), () -> isConfirmed = true, why -> isConfirmed = true);
     }
-    if (stage == Stage.CONFIRMING && isConfirmed && isFetched) {
+    if (stage == Stage.CONFIRMING && isConfirmed) {
       end();
     }
   }
@@ -210,12 +199,10 @@ public final class PlannedStop {
     stage = Stage.COLLECTING;
     collectingSinceNanos = clock.nanos();
     isConfirmed = false;
-    isFetched = false;
     if (!triedTargets.isEmpty()) {
       log.transferred(node.lead(), clock.nanos() - begunNanos);
     }
     askSenders();
-    Objects.requireNonNull(fetch).await(node.lead(), () -> loop.execute(() -> isFetched = true));
   }
 
   /// A follower that has not heard of the next term yet is asked again.

@@ -93,7 +93,6 @@ public final class RaftLoop implements ApplyLoop.Source {
 
   private boolean unflushed;
   private boolean soleVoter;
-  private int voters;
   private boolean campaignWanted;
   private final AtomicInteger received = new AtomicInteger();
   private volatile boolean started;
@@ -139,7 +138,7 @@ public final class RaftLoop implements ApplyLoop.Source {
 
     void processEnded(long member);
 
-    void tick(int voters, long appliedTerm);
+    void tick(long appliedTerm);
 
     /// Called after the loop has ended.
     void close();
@@ -313,7 +312,6 @@ public final class RaftLoop implements ApplyLoop.Source {
 
   private void configured(ConfState conf) {
     soleVoter = conf.votersOutgoing().isEmpty() && conf.voters().equals(List.of(node.id()));
-    voters = conf.voters().size();
     ownRemoval.limitCommit();
     tap.configured(conf);
   }
@@ -376,10 +374,10 @@ public final class RaftLoop implements ApplyLoop.Source {
     } else if (message instanceof Message.TimeoutNow invitation) {
       transfers.invited(invitation);
     }
-    if (!(message instanceof Message.Append append)) {
+    if (message instanceof Message.Append append) {
+      backlog.stepOrDrop(append, isAppending());
+    } else {
       node.step(message);
-    } else if (backlog.admits(append, isAppending())) {
-      backlog.step(append, append.entries());
     }
   }
 
@@ -407,12 +405,12 @@ public final class RaftLoop implements ApplyLoop.Source {
   }
 
   /// Begins the [PlannedStop], and runs `done` at its end, whether or not it has worked. Any thread.
-  public void handOver(PlannedStop.Fetch fetch, Runnable done) {
+  public void handOver(Runnable done) {
     if (stopping || !started) {
       done.run(); // after a failure or an earlier stop, or before this member takes part
       return;
     }
-    loop.execute(() -> plannedStop.begin(soleVoter, fetch, done));
+    loop.execute(() -> plannedStop.begin(soleVoter, done));
   }
 
   /// When each member last answered a heartbeat of this leader. On this loop.
@@ -491,7 +489,7 @@ public final class RaftLoop implements ApplyLoop.Source {
           lagging.tick(log.firstIndex());
           availability.tick(observe());
           reads.tick(stalls);
-          writes.tick(voters, applyLoop.appliedTerm());
+          writes.tick(applyLoop.appliedTerm());
           scheduleTick();
         });
   }

@@ -3,18 +3,19 @@ package dev.kvorum.member.consensus;
 import dev.kvorum.member.apply.StateMemory;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.MemoryPlan.Part;
+import dev.kvorum.member.request.Protection;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.EntrySize;
 import dev.kvorum.raft.Message;
 import dev.kvorum.raft.RawNode;
+import dev.kvorum.raft.StepResult;
 import java.util.ArrayDeque;
 import java.util.List;
 
 /// Decides whether there is memory for more entries in the log. The backlog consists of the entries that are not
 /// applied yet and the values that bolt has not committed yet. Its limit is [Part#WRITES]. Owned by the raft loop.
 ///
-/// Large proposals leave room for small ones. The leader's own large proposals also leave room for those of followers,
-/// which cannot be refused, only dropped.
+/// Large proposals leave an eighth of it for small ones.
 public final class WriteBacklog {
   /// The work for an entry besides its bytes, in units of the work for one byte.
   public static final int ENTRY_COST = 1024;
@@ -23,9 +24,6 @@ public final class WriteBacklog {
 
   /// What an entry takes besides its data.
   private static final int ENTRY_BYTES = 64;
-
-  private static final int OWN_EIGHTHS = 6;
-  private static final int FORWARDED_EIGHTHS = 7;
 
   private final RawNode node;
   private final MemoryBudget memory;
@@ -48,30 +46,36 @@ public final class WriteBacklog {
   }
 
   /// @param batchBytes of the proposals that were admitted and are not appended yet
-  public boolean admitsOwn(long bytes, long batchBytes) {
-    return admits(bytes, batchBytes, OWN_EIGHTHS);
-  }
-
-  public boolean admitsForwarded(long bytes) {
-    return admits(bytes, 0, FORWARDED_EIGHTHS);
-  }
-
-  private boolean admits(long bytes, long batchBytes, int eighths) {
-    long limit = memory.share(Part.WRITES);
+  public boolean admits(long bytes, long batchBytes) {
     long held = heldBytes() + batchBytes;
-    return isSmall(bytes) ? held <= limit : held + bytes <= limit / 8 * eighths || isIdle(held);
+    return fits(bytes, held, memory.share(Part.WRITES)) || isIdle(held);
   }
 
-  /// Whether a follower takes the leader's entries. If not, they are lost as on the network, and Raft sends them again.
+  /// Whether a follower may forward a proposal. Its link to the leader drops what exceeds [Part#PEERS].
+  ///
+  /// @param forwardedBytes of its proposals that have no outcome yet
+  public boolean mayForward(long bytes, long forwardedBytes) {
+    return fits(bytes, forwardedBytes, memory.share(Part.PEERS)) || forwardedBytes == 0;
+  }
+
+  private static boolean fits(long bytes, long heldBytes, long limitBytes) {
+    return heldBytes + bytes <= (isSmall(bytes) ? limitBytes : limitBytes - limitBytes / 8);
+  }
+
+  /// Steps the leader's entries if there is memory. If not, they are lost as on the network, and Raft sends them again.
   ///
   /// A backlog of uncommitted entries may need more entries before it can shrink (Raft paper §5.4.2). So entries are
   /// only dropped while this member has work that it can finish by itself.
   ///
   /// @param isAppending whether entries are on their way to the WAL
-  boolean admits(Message.Append append, boolean isAppending) {
-    return append.entries().isEmpty()
+  void stepOrDrop(Message.Append append, boolean isAppending) {
+    if (append.entries().isEmpty()
         || heldBytes() <= memory.share(Part.WRITES)
-        || !isAppending && node.applied() == node.committed() && isIdle(state.pendingBytes());
+        || !isAppending && node.applied() == node.committed() && isIdle(state.pendingBytes())) {
+      step(append, append.entries());
+    } else {
+      memory.count(Protection.WRITE_BACKLOG);
+    }
   }
 
   /// An idle backlog takes a proposal of any size. Every backlog becomes idle without a new entry.
@@ -80,10 +84,11 @@ public final class WriteBacklog {
   }
 
   /// Steps an append or a proposal, and counts its entries if they have entered the log.
-  public void step(Message message, List<Entry> entries) {
+  public StepResult step(Message message, List<Entry> entries) {
     long before = node.lastIndex();
-    node.step(message);
+    StepResult result = node.step(message);
     count(before, entries.size(), EntrySize.payload(entries));
+    return result;
   }
 
   /// @param before the last index before Raft was given the entries

@@ -11,10 +11,8 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.LeaderTransfers;
 import dev.kvorum.member.consensus.RaftLoop;
 import dev.kvorum.member.metrics.Meters;
-import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerMethods;
-import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.read.ReadIndex;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Fairness;
@@ -49,8 +47,8 @@ import org.slf4j.LoggerFactory;
 /// The same round shows that renewals can be taken. It is therefore asked for at each scan while there are leases, and
 /// [LeaseClock] leaves out the time in which none came back, or in which the log was stalled.
 ///
-/// A new leader gives each lease its whole TTL. After a planned transfer, it then fetches the remaining TTLs from the
-/// leader before it ([TtlOffer], [TtlFetch]), and shortens the leases that it has not renewed.
+/// A new leader gives each lease its whole TTL. After a transfer, it then fetches the remaining TTLs if the leader
+/// before it offers them ([TtlOffer], [TtlFetch]), and shortens the leases that it has not renewed.
 public final class LeaseKeeper {
   /// In place of a TTL: the lease has run out, but is not revoked yet. The next leader could still give it new time, so
   /// the renewal must be tried again.
@@ -192,26 +190,12 @@ public final class LeaseKeeper {
     fetch.ask(TtlQuery.newBuilder().setTerm(leadership - 1).setAppliedIndex(appliedIndex).build());
   }
 
-  /// Each lease keeps an election timeout, in which the clients of a leader that stops reach another member.
+  /// Each lease keeps an election timeout, for the renewals that are on their way to the leader before.
   private void adopt(TtlPage page) {
     long nowNanos = now();
     for (TtlPage.Lease lease : page.getLeasesList()) {
       expiry.shorten(lease.getId(), nowNanos, Math.max(lease.getRemainingNanos(), config.raft().electionNanos()));
     }
-  }
-
-  /// Runs `done` when `successor` has fetched the remaining TTLs, or will not. A leader tells no TTL before that, so
-  /// any answer to such a question shows it, also one from etcd. Any thread.
-  public void awaitFetch(long successor, Runnable done) {
-    PeerQuestion<PeerApi.LeaseTimes> question = (peer, reply) -> peer.leaseTimeToLive(Caller.LOCAL, 0, false, reply);
-    applyLoop.loop().execute(
-        () -> {
-          if (expiry.size() == 0) {
-            done.run();
-          } else {
-            links.ask(successor, question, config.handOverNanosMax(), Reply.of(times -> done.run(), why -> done.run()));
-          }
-        });
   }
 
   /// Like [#whenPrimary], and after the fetch of the remaining TTLs: a lease must not end before the time that a client
@@ -278,7 +262,7 @@ public final class LeaseKeeper {
   }
 
   public void demote() {
-    if (expiry.isPrimary() && transfers.wasPlannedIn(leadership)) {
+    if (expiry.isPrimary() && transfers.offersTtlsOf(leadership)) {
       time.renewable(world.clock().nanos()); // a stall that lasts until now does not count
       offer.keep(leadership, expiry.remaining(now()));
     }

@@ -13,13 +13,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// The remaining TTLs that a leader keeps for its successor after a planned transfer. Owned by the apply loop.
+/// The remaining TTLs that a leader keeps for its successor, after a transfer that etcd would not have made. Owned by
+/// the apply loop.
 ///
 /// They are read when the member stops leading, so no renewal is acknowledged after that. They do not run down, so the
 /// time of the transfer counts against no lease.
 final class TtlOffer {
+  /// Older releases offer their TTLs also at a stop, as `lease-ttls`. That method is neither asked nor answered.
   static final PeerMethod<TtlQuery, TtlPage> METHOD =
-      new PeerMethod<>("lease-ttls", TtlQuery.parser(), TtlPage.parser());
+      new PeerMethod<>("remaining-ttls", TtlQuery.parser(), TtlPage.parser());
 
   /// A lease takes up to 22 bytes, and an answer between members may hold 1 MiB.
   private static final int PAGE_LEASES_MAX = 32_768;
@@ -67,7 +69,7 @@ final class TtlOffer {
   /// Answers when this member has applied what the successor had: it has stopped leading then, and has seen each grant
   /// that the successor had seen. Any thread.
   void answer(TtlQuery query, Reply<TtlPage> reply) {
-    if (transfers.wasPlannedIn(query.getTerm())) {
+    if (transfers.offersTtlsOf(query.getTerm())) {
       Runnable answer = () -> reply.complete(page(query));
       applyLoop.whenApplied(
           query.getAppliedIndex(), new WaitingTask(Caller.member(applyLoop.loop()), answer, reply::refuse));

@@ -80,7 +80,7 @@ public final class Placement implements LeaderTransfers.Successors, PeerMonitor.
           if (raftLoop.status().leader()) {
             record(target, Reason.OPERATOR, "an operator asked for that");
           }
-          raftLoop.transfers().transferTo(target, done, refused);
+          raftLoop.transfers().transferTo(target, LeaderTransfers.Ttls.WHOLE, done, refused);
         });
   }
 
@@ -172,6 +172,7 @@ public final class Placement implements LeaderTransfers.Successors, PeerMonitor.
     }
     raftLoop.transfers().transferTo(
         move.target().id(),
+        LeaderTransfers.Ttls.REMAINING,
         () -> isMoving = false,
         why -> {
           isMoving = false;

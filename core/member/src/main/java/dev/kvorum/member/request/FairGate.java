@@ -32,6 +32,11 @@ public final class FairGate<T extends Ticket> {
   /// @param waiting the number of requests
   public record Load(long capacity, long entered, long inReserve, int waiting) {}
 
+  /// A gate whose queue only the memory budget bounds.
+  public FairGate(Fairness fairness, Executor owner, LongSupplier capacity, long burstCost) {
+    this(fairness, owner, capacity, Integer.MAX_VALUE, burstCost);
+  }
+
   /// @param capacity at 0, requests enter one at a time
   /// @param burstCost see [FairOrder#FairOrder]
   public FairGate(Fairness fairness, Executor owner, LongSupplier capacity, int waitingMax, long burstCost) {
@@ -89,10 +94,6 @@ public final class FairGate<T extends Ticket> {
     return ofConnection == 0
         ? free > -waitingMax
         : Holdings.isWithinShare(order.sizeOfClient(client), ofConnection, free);
-  }
-
-  public boolean isFull() {
-    return !order.isEmpty() && !hasRoom();
   }
 
   private boolean hasRoom() {

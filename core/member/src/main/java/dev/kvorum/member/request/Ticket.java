@@ -29,6 +29,10 @@ public abstract class Ticket extends Wait {
     return place != Place.OUTSIDE;
   }
 
+  public final ClientId client() {
+    return client;
+  }
+
   public final long cost() {
     return cost;
   }

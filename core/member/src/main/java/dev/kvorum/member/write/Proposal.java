@@ -52,8 +52,12 @@ final class Proposal extends Ticket implements Waiter {
   long leader;
   long proposedNanos;
 
-  /// [WriteBacklog#appliedCost] at that time.
+  /// The cost of all applied entries at that time, and of this member's.
   long appliedCostWhenSent;
+  long ownAppliedCostWhenSent;
+
+  /// Null until it has reached the raft loop.
+  Contention.@Nullable Write write;
 
   Proposal(
       WritePipeline pipeline, Fairness fairness, Caller caller, Content content, boolean isCostly,

@@ -9,7 +9,6 @@ import dev.kvorum.member.apply.RequestTimes;
 import dev.kvorum.member.apply.StateMemory;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.RequestIds;
-import dev.kvorum.member.consensus.WriteBacklog;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.Login;
@@ -62,9 +61,7 @@ public record Proposals(
   private void propose(
       Caller caller, long leadership, Request request, Consumer<ApplyOutcome> applied,
       Consumer<EtcdException> refused) {
-    long lagMax =
-        config.leases().revokeFirst() && request instanceof Request.LeaseRevoke ? 2 * APPLY_LAG_MAX : APPLY_LAG_MAX;
-    if (applyLag.getAsLong() > lagMax || !memory.hasRoomFor(request, state::view)) {
+    if (lagsTooFar(request) || !memory.hasRoomFor(request, state::view)) {
       refused.accept(EtcdException.of(EtcdError.TOO_MANY_REQUESTS));
       return;
     }
@@ -86,7 +83,7 @@ public record Proposals(
       return;
     }
     caller.trace().enter(RequestTrace.Phase.QUEUE, begun);
-    ProposalCost cost = ProposalCost.of(request, data.length, state::view);
+    ProposalCost cost = ProposalCost.of(request, data.length, state);
     add(
         caller,
         new Proposal.Content(id, Bytes.wrap(data), null, leadership, cost),
@@ -106,6 +103,15 @@ public record Proposals(
         });
   }
 
+  /// With fair admission, this member's own unanswered writes do not count: the memory budget bounds them, and a quiet
+  /// client must not be refused for another client's burst.
+  private boolean lagsTooFar(Request request) {
+    long lagMax =
+        config.leases().revokeFirst() && request instanceof Request.LeaseRevoke ? 2 * APPLY_LAG_MAX : APPLY_LAG_MAX;
+    long excess = applyLag.getAsLong() - lagMax;
+    return excess > 0 && (!fairness.isEnabled() || excess > pipeline.unansweredCount());
+  }
+
   private static @Nullable EtcdError refusal(AuthView users, Request toNobody) {
     return new PermissionCheck(users, Identity.NOBODY, PermissionCheck.Attached.UNKNOWN).refusal(toNobody);
   }
@@ -118,7 +124,7 @@ public record Proposals(
   public void reconfigure(
       Caller caller, MembershipChange change, Consumer<ApplyOutcome> applied, Consumer<EtcdException> refused) {
     long id = ids.next();
-    ProposalCost cost = new ProposalCost(WriteBacklog.ENTRY_COST, 0);
+    ProposalCost cost = new ProposalCost(ProposalCost.ENTRY, 0);
     ConfChange inRaft = Memberships.toRaft(id, change);
     Caller member = Caller.member(caller.home()).with(caller.lifetime());
     add(member, new Proposal.Content(id, Bytes.EMPTY, inRaft, Proposal.ANY_TERM, cost), Reply.of(applied, refused));

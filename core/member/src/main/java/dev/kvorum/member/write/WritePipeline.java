@@ -5,23 +5,21 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Clock;
-import dev.kvorum.member.apply.CommitTime;
+import dev.kvorum.member.apply.AppliedState;
 import dev.kvorum.member.apply.Waiter;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.RaftLoop;
 import dev.kvorum.member.consensus.WriteBacklog;
 import dev.kvorum.member.host.MemberContext;
 import dev.kvorum.member.read.ReadIndex;
-import dev.kvorum.member.request.FairGate;
 import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.RequestTrace;
 import dev.kvorum.member.write.Proposal.State;
-import dev.kvorum.member.write.ProposalWindow.Sample;
 import dev.kvorum.raft.ConfChange;
 import dev.kvorum.raft.Message;
 import dev.kvorum.raft.RawNode;
 import dev.kvorum.raft.StepResult;
-import dev.kvorum.state.keys.KvView;
+import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,38 +29,26 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Moves each [Proposal] through its states. The proposals of one turn form a batch. Owned by the raft loop.
 ///
-/// A proposal waits at a [FairGate] while there is no leader, during a leader transfer, and while the [ProposalWindow]
-/// or the [WriteBacklog] is full. On the leader, costly proposals and those of other members can wait once more, in
-/// [HeldProposals].
+/// A proposal waits in one queue: while there is no leader, during a leader transfer, and until [LogAdmission] lets it
+/// in. The proposals of other members can wait in [HeldProposals].
 public final class WritePipeline implements RaftLoop.Writes {
   /// The payload of one batch. A follower forwards a batch as one message, and links drop oversized messages.
   private static final long BATCH_BYTES_MAX = 1_000_000;
-
-  private static final int BURSTS_PER_WINDOW = 4;
 
   private final RawNode node;
   private final MemberConfig config;
   private final RaftLoop raftLoop;
   private final WriteBacklog backlog;
   private final Clock clock;
-  private final ProposalWindow window;
+  private final LogAdmission admission;
   private final PauseCheck pauseCheck;
   private final TimeoutCause timeoutCause;
   private final HeldProposals held;
   private final InterruptedProposals interrupted;
-  private final FairGate<Proposal> ordinaryGate;
-
-  /// Costly proposals enter one at a time, and outside the window, because they wait again on the leader.
-  private final FairGate<Proposal> costlyGate;
-
-  private final Predicate<Proposal> fitsBacklog = this::fitsBacklog;
   private final Consumer<Proposal> addToBatch = this::addToBatch;
 
   /// By request ID. The thread that removes a proposal gives it its outcome.
@@ -73,38 +59,28 @@ public final class WritePipeline implements RaftLoop.Writes {
   private final List<Proposal> batch = new ArrayList<>();
   private final Set<Proposal> inRaft = new LinkedHashSet<>();
   private long batchBytes;
-  private int voters = 1;
+
+  /// Of the proposals in [#inRaft].
+  private long inRaftBytes;
 
   /// The leader that has got the proposals in Raft, and its term.
   private long leader;
 
   private long term;
 
-  /// Since when the queue has moved without a pause, and when it last did.
-  private long movingSinceNanos;
-
-  private long movedNanos;
-
   public WritePipeline(
       MemberContext context, MemberConfig config, RawNode node, RaftLoop raftLoop, ReadIndex readIndex,
-      Fairness fairness, Supplier<KvView> views) {
+      Fairness fairness, AppliedState state) {
     this.node = node;
     this.config = config;
     this.raftLoop = raftLoop;
     this.backlog = raftLoop.backlog();
     this.clock = fairness.clock();
-    this.window = new ProposalWindow(config.batches().windowCost(), clock.nanos());
+    this.admission = new LogAdmission(config, raftLoop, context.memory(), fairness, state, this::hasMemory);
     this.pauseCheck = new PauseCheck(clock, raftLoop.loop(), readIndex, config.raft().electionNanos());
     this.timeoutCause = new TimeoutCause(config, node, context.links());
-    this.held = new HeldProposals(node, config, raftLoop, this::isOpen, context.memory(), fairness, views);
+    this.held = new HeldProposals(raftLoop, config.requestTimeoutNanos(), this::isOpen, context.memory(), fairness);
     this.interrupted = new InterruptedProposals(node, config.raft().electionTicks());
-    LongSupplier capacity = fairness.isEnabled() ? window::size : () -> Long.MAX_VALUE;
-    int waitingMax = config.batches().waitingRequests();
-    long burstCost = config.batches().windowCost() / BURSTS_PER_WINDOW;
-    this.ordinaryGate = new FairGate<>(fairness, raftLoop.shortTasks(), capacity, waitingMax, burstCost);
-    this.costlyGate = new FairGate<>(fairness, raftLoop.shortTasks(), () -> 0, waitingMax, 0);
-    this.movedNanos = clock.nanos();
-    this.movingSinceNanos = movedNanos;
   }
 
   // ---- Any thread ----
@@ -120,6 +96,13 @@ public final class WritePipeline implements RaftLoop.Writes {
   /// Takes the proposal of an entry that is about to be applied, or returns null if none waits for it.
   public @Nullable Waiter take(long id) {
     return unanswered.remove(id);
+  }
+
+  /// See [dev.kvorum.member.apply.Waiters#unawaited]. Members revoke leases and compact without any client.
+  public void unawaited(Request request, int bytes) {
+    if (request instanceof Request.Op || request instanceof Request.LeaseGrant) {
+      admission.appliedForOthers(bytes);
+    }
   }
 
   boolean tryEnd(Proposal proposal) {
@@ -152,61 +135,46 @@ public final class WritePipeline implements RaftLoop.Writes {
 
   @Override
   public void propose() {
-    held.releaseForwarded();
+    held.release();
     removeEnded();
     if (leader != node.lead() || term != node.term()) {
       interruptAll();
     }
     boolean isOpen = isOpen();
     if (isOpen) {
-      ordinaryGate.admit(fitsBacklog, addToBatch);
-      costlyGate.admit(fitsBacklog, addToBatch);
+      admission.admit(addToBatch);
     }
     for (int i = 0; i < arrived.size(); i++) {
       Proposal proposal = arrived.get(i);
       if (proposal.state == State.DONE) {
         continue; // it has timed out while this loop was stalled
       }
-      if (isOpen && fitsBacklog(proposal) && gateOf(proposal).tryEnter(proposal)) {
+      if (admission.enterOrQueue(proposal, isOpen)) {
         addToBatch(proposal);
-      } else {
-        proposal.moveTo(State.QUEUED);
-        gateOf(proposal).await(proposal);
       }
     }
     arrived.clear();
-    if (ordinaryGate.isFull()) {
-      window.full();
-    }
     proposeBatch();
-    held.releaseCostly();
   }
 
   private void removeEnded() {
     long now = ended.isEmpty() ? 0 : clock.nanos();
     for (Proposal proposal = ended.poll(); proposal != null; proposal = ended.poll()) {
-      CommitTime committed = proposal.committed;
-      if (proposal.isInside() && committed != null && !proposal.isCostly) {
-        long passedCost = backlog.appliedCost() - proposal.appliedCostWhenSent;
-        window.measure(
-            new Sample(proposal.cost(), proposal.begunNanos, proposal.proposedNanos, committed, now, passedCost),
-            voters);
+      admission.ended(proposal, now);
+      if (inRaft.remove(proposal)) {
+        inRaftBytes -= proposal.bytes();
       }
-      if (committed != null) {
-        movingSinceNanos = now - movedNanos < config.raft().electionNanos() ? movingSinceNanos : now;
-        movedNanos = now;
-      }
-      gateOf(proposal).leave(proposal);
-      inRaft.remove(proposal);
       proposal.moveTo(State.DONE);
     }
+    admission.measure();
   }
 
-  /// Frees the window, because the proposals in it may be lost.
+  /// Frees the room of the proposals in Raft, because they may be lost.
   private void interruptAll() {
-    inRaft.forEach(proposal -> gateOf(proposal).leave(proposal));
+    inRaft.forEach(admission::leave);
     interrupted.leaderChanged(inRaft);
     inRaft.clear();
+    inRaftBytes = 0;
     if (node.lead() != 0 && node.lead() != leader) {
       timeoutCause.elected(clock.nanos());
     }
@@ -214,12 +182,12 @@ public final class WritePipeline implements RaftLoop.Writes {
     term = node.term();
   }
 
-  private FairGate<Proposal> gateOf(Proposal proposal) {
-    return proposal.isCostly ? costlyGate : ordinaryGate;
-  }
-
-  private boolean fitsBacklog(Proposal proposal) {
-    return backlog.admitsOwn(proposal.bytes(), batchBytes);
+  /// Large proposals let the held ones go first, which cannot be refused, only dropped.
+  private boolean hasMemory(Proposal proposal) {
+    int bytes = proposal.bytes();
+    return backlog.admits(bytes, batchBytes)
+        && (WriteBacklog.isSmall(bytes) || !held.holdsAny())
+        && (node.isLeader() || backlog.mayForward(bytes, inRaftBytes + batchBytes));
   }
 
   private void addToBatch(Proposal proposal) {
@@ -231,8 +199,6 @@ public final class WritePipeline implements RaftLoop.Writes {
       refuse(proposal, EtcdException.of(EtcdError.LEADER_CHANGED));
     } else if (change != null) {
       proposed(proposal, clock.nanos(), node.proposeConfChange(change));
-    } else if (held.tryHold(proposal)) {
-      proposed(proposal, clock.nanos(), StepResult.OK);
     } else {
       if (batchBytes + proposal.bytes() > BATCH_BYTES_MAX) {
         proposeBatch();
@@ -270,40 +236,35 @@ public final class WritePipeline implements RaftLoop.Writes {
     proposal.trace().enter(RequestTrace.Phase.COMMIT, nowNanos);
     proposal.leader = leader;
     proposal.proposedNanos = nowNanos;
-    proposal.appliedCostWhenSent = backlog.appliedCost();
+    admission.sent(proposal);
     inRaft.add(proposal);
+    inRaftBytes += proposal.bytes();
   }
 
   private void refuse(Proposal proposal, EtcdException why) {
-    gateOf(proposal).leave(proposal);
+    admission.leave(proposal);
     proposal.refuse(why);
   }
 
   @Override
-  public void tick(int voterCount, long appliedTerm) {
-    voters = voterCount;
+  public void tick(long appliedTerm) {
     removeEnded();
     long now = clock.nanos();
-    long electionNanos = config.raft().electionNanos();
     if (!node.isLeader() && node.applied() == node.committed()) {
       for (Proposal proposal : inRaft) {
-        if (!proposal.isCostly && now - proposal.proposedNanos >= electionNanos) {
-          ordinaryGate.leave(proposal); // lost on the way to the leader
+        if (now - proposal.proposedNanos >= config.raft().electionNanos()) {
+          admission.leave(proposal); // lost on the way to the leader
         }
       }
     }
-    boolean hasLongWait = false;
     for (Proposal proposal : unanswered.values()) {
       if (now - proposal.begunNanos >= config.requestTimeoutNanos()) {
         timeOut(proposal);
-      } else if (proposal.state == State.QUEUED && isOverload(proposal, now)) {
-        gateOf(proposal).refuseAsOverload(proposal);
-      } else if (proposal.state == State.QUEUED && !proposal.isCostly) {
-        hasLongWait |= now - proposal.begunNanos >= electionNanos;
+      } else if (proposal.state == State.QUEUED) {
+        admission.refuseIfOverload(proposal, now);
       }
     }
-    boolean awaitsLog = !inRaft.isEmpty() && (node.applied() == node.committed() || raftLoop.isAppending());
-    window.tick(now, backlog.appliedCost(), awaitsLog, hasLongWait);
+    admission.tick();
     held.tick();
     interrupted.tick(appliedTerm);
   }
@@ -313,14 +274,6 @@ public final class WritePipeline implements RaftLoop.Writes {
     boolean isUnsent = proposal.state == State.NEW || proposal.state == State.QUEUED && node.lead() == 0;
     EtcdError why = isUnsent ? EtcdError.CONTEXT_DEADLINE_EXCEEDED : timeoutCause.since(proposal.begunNanos);
     refuse(proposal, EtcdException.of(why));
-  }
-
-  /// Whether a proposal has waited so long behind others that it would not be applied in time. If such proposals
-  /// entered the log, all would time out. A wait for a leader, a quorum or a disk is no overload.
-  private boolean isOverload(Proposal proposal, long nowNanos) {
-    long electionNanos = config.raft().electionNanos();
-    long waitedNanos = Math.min(nowNanos - proposal.begunNanos, nowNanos - movingSinceNanos);
-    return nowNanos - movedNanos < electionNanos && waitedNanos >= config.requestTimeoutNanos() - electionNanos;
   }
 
   @Override

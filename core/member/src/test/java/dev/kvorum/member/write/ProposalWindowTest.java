@@ -2,149 +2,78 @@ package dev.kvorum.member.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.member.apply.CommitTime;
 import dev.kvorum.member.config.BatchSizes;
 import dev.kvorum.member.write.ProposalWindow.Sample;
-import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/// Members with more proposals than fit, in front of a log with a fixed delay and a fixed speed.
 class ProposalWindowTest {
-  private static final long MILLI = 1_000_000;
-  private static final long COST = 1_280;
   private static final long SIZE_MIN = BatchSizes.DEFAULT.windowCost();
+  private static final long MILLISECOND = 1_000_000;
+  private static final long DEMAND = 1_000 * SIZE_MIN;
 
-  /// About 60,000 small puts a second.
-  private static final long NANOS_PER_COST = 13;
+  private final ProposalWindow window = new ProposalWindow(SIZE_MIN, 100 * MILLISECOND);
 
-  private long now;
-  private long waitedNanos;
-  private long latencyNanos;
-  private double utilization;
-
-  private static List<ProposalWindow> members(int count) {
-    return Stream.generate(() -> new ProposalWindow(SIZE_MIN, 0)).limit(count).toList();
-  }
-
-  private Sample sample(long proposedNanos, long appliedNanos, long walNanos, long passedCost) {
-    return new Sample(
-        COST, proposedNanos - waitedNanos, proposedNanos, new CommitTime(appliedNanos, walNanos), appliedNanos,
-        passedCost);
-  }
-
-  private void run(List<ProposalWindow> members, long delayNanos, int rounds) {
+  /// A flood on a member that needs `fixedNanos` for a commit, and more time for each smallest window.
+  ///
+  /// @return the time of the last round
+  private long flood(int rounds, long fixedNanos, long commitNanosPerMin, long applyNanosPerMin) {
+    long nanos = 0;
     for (int i = 0; i < rounds; i++) {
-      long inRaft = members.stream().mapToLong(ProposalWindow::size).sum();
-      long sent = now;
-      latencyNanos = Math.max(delayNanos, inRaft * NANOS_PER_COST);
-      utilization = (double) inRaft * NANOS_PER_COST / latencyNanos;
-      now += latencyNanos;
-      for (ProposalWindow member : members) {
-        member.full();
-        member.measure(sample(sent, now, 0, inRaft), 3);
-      }
+      long cost = Math.min(DEMAND, window.size());
+      long commitNanos = fixedNanos + commitNanosPerMin * cost / SIZE_MIN;
+      nanos = commitNanos + applyNanosPerMin * cost / SIZE_MIN;
+      window.measure(new Sample(ProposalCost.ENTRY, commitNanos, nanos, cost, cost));
     }
+    return nanos;
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {5, 40, 150})
-  void theLogIsKeptBusyAtAnyDistanceAndItsQueueStaysShort(int delayMillis) {
-    run(members(1), delayMillis * MILLI, 12);
-
-    assertThat(utilization).isEqualTo(1);
-    assertThat(latencyNanos).isLessThanOrEqualTo(2L * delayMillis * MILLI);
+  private void writeAlone(long nanos) {
+    window.measure(new Sample(ProposalCost.ENTRY, nanos, nanos, ProposalCost.ENTRY, ProposalCost.ENTRY));
   }
 
   @Test
-  void theWindowFollowsADiskThatBecomesSlowAndFastAgain() {
-    List<ProposalWindow> members = members(3);
-    run(members, MILLI, 1_000);
-    run(members, 100 * MILLI, 20);
-    assertThat(utilization).isEqualTo(1);
+  void onAFastDiskAWriteTakesATwentiethOfAHeartbeatInterval() {
+    writeAlone(MILLISECOND / 2);
 
-    run(members, MILLI, 1);
-    members.forEach(member -> member.measure(sample(now - MILLI, now, 0, 0), 3));
-    run(members, MILLI, 20);
-    assertThat(latencyNanos).isLessThan(6 * MILLI);
+    assertThat(flood(5, MILLISECOND / 2, 0, MILLISECOND / 2)).isBetween(4 * MILLISECOND, 6 * MILLISECOND);
   }
 
   @Test
-  void aVeryFastDiskStillGetsBatchesOfSeveralMilliseconds() {
-    run(members(1), MILLI / 5, 12);
+  void itsOwnQueueInFrontOfTheDiskDoesNotOpenIt() {
+    writeAlone(MILLISECOND);
 
-    assertThat(latencyNanos).isBetween(4 * MILLI, 5 * MILLI);
+    assertThat(flood(1_000, MILLISECOND, MILLISECOND, 0)).isBetween(4 * MILLISECOND, 6 * MILLISECOND);
   }
 
   @Test
-  void membersThatBeginOneAfterTheOtherDoNotDriveTheQueueUp() {
-    List<ProposalWindow> members = members(3);
-    for (int busy = 1; busy <= 3; busy++) {
-      run(members.subList(0, busy), 10 * MILLI, 5_000);
-    }
-    long settledNanos = latencyNanos;
-    run(members, 10 * MILLI, 50_000);
-
-    assertThat(latencyNanos).isLessThanOrEqualTo(settledNanos).isLessThan(50 * MILLI);
-  }
-
-  @Test
-  void aMemberThatFindsTheLogFullGetsAShareOfIt() {
-    ProposalWindow window = new ProposalWindow(SIZE_MIN, 0);
-    for (long sent = 0; sent < 1_000 * MILLI; sent += 100 * MILLI) {
-      window.full();
-      window.measure(sample(sent, sent + 100 * MILLI, 0, 12 << 20), 3);
-    }
-
-    assertThat(window.size()).isEqualTo(2 << 20);
-  }
-
-  @Test
-  void aNewMemberCanMeasureBeforeItKnowsTheVoters() {
-    ProposalWindow window = new ProposalWindow(SIZE_MIN, 0);
-    window.measure(sample(0, MILLI, 0, COST), 0);
+  void aSlowApplyLoopGetsTheSmallestWindow() {
+    flood(5, MILLISECOND, 0, 50 * MILLISECOND);
 
     assertThat(window.size()).isEqualTo(SIZE_MIN);
   }
 
-  /// Every fourth commit takes a millisecond, and the others take `slowNanos`.
-  private ProposalWindow afterRarelyFastCommits(int rounds, long slowNanos, long slowWalNanos) {
-    ProposalWindow window = new ProposalWindow(SIZE_MIN, 0);
-    for (int round = 0; round < rounds; round++) {
-      boolean isFast = round % 4 == 0;
-      long nanos = isFast ? MILLI : slowNanos;
-      window.full();
-      window.measure(sample(now, now + nanos, isFast ? MILLI : slowWalNanos, window.size()), 3);
-      now += nanos;
-    }
-    return window;
+  @Test
+  void itStaysOpenIfTheTimeGoesToDisksAndLinks() {
+    writeAlone(40 * MILLISECOND);
+    flood(5, 80 * MILLISECOND, 0, 10_000);
+    writeAlone(40 * MILLISECOND);
+
+    assertThat(window.size()).isEqualTo(ProposalWindow.OPEN);
   }
 
   @Test
-  void aDiskWhoseSyncsAreOnlyRarelyFastGetsLargeBatches() {
-    ProposalWindow window = afterRarelyFastCommits(100, 30 * MILLI, 30 * MILLI);
+  void itFollowsADiskThatBecomesSlowAndFastAgain() {
+    flood(5, MILLISECOND, 0, MILLISECOND);
 
-    assertThat(window.size()).isGreaterThan(16 * SIZE_MIN);
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {500, 2_500})
-  void onBusyProcessorsTheWindowGrowsBeforeWritesTimeOut(int waitedMillis) {
-    waitedNanos = waitedMillis * MILLI;
-    ProposalWindow window = afterRarelyFastCommits(20, 60 * MILLI, MILLI);
-
-    assertThat(window.size()).isEqualTo(waitedMillis < 1_000 ? SIZE_MIN : ProposalWindow.SIZE_MAX);
+    assertThat(flood(12, 30 * MILLISECOND, 0, MILLISECOND)).isBetween(80 * MILLISECOND, 100 * MILLISECOND);
+    assertThat(flood(5, MILLISECOND, 0, MILLISECOND)).isBetween(4 * MILLISECOND, 6 * MILLISECOND);
   }
 
   @Test
-  void aWindowThatIsNotUsedDoesNotGrow() {
-    ProposalWindow window = new ProposalWindow(SIZE_MIN, 0);
-    for (long sent = 0; sent < 1_000 * MILLI; sent += MILLI) {
-      window.measure(sample(sent, sent + MILLI, 0, COST), 3);
-    }
+  void itOpensAtOnceIfACommitTakesAHeartbeatInterval() {
+    flood(5, MILLISECOND, 0, 50 * MILLISECOND);
+    flood(1, 600 * MILLISECOND, 0, 0);
 
-    assertThat(window.size()).isEqualTo(SIZE_MIN);
+    assertThat(window.size()).isEqualTo(ProposalWindow.OPEN);
   }
 }

@@ -8,6 +8,7 @@ public final class Lease {
   private final int slot;
   private final long ttlSeconds;
   private long remainingTtlSeconds;
+  private int keyCount;
 
   Lease(long id, int slot, long ttlSeconds, long remainingTtlSeconds) {
     this.id = id;
@@ -33,6 +34,12 @@ public final class Lease {
   /// Of the last checkpoint; 0 when there was none since the last renewal.
   public long remainingTtlSeconds() {
     return remainingTtlSeconds;
+  }
+
+  /// @return the new number of its keys
+  int countKeys(int change) {
+    keyCount += change;
+    return keyCount;
   }
 
   void remainingTtlSeconds(long value) {

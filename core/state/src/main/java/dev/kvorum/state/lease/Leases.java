@@ -19,6 +19,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,8 @@ public final class Leases implements LeaseBinding, PermissionCheck.Attached {
   /// About what a lease takes without its keys, and as much again until its end is known.
   private static final long LEASE_BYTES = 200;
 
+  private static final int ROUGH_KEYS = 16;
+
   private final long ttlMinSeconds;
   private final LongTable<Lease> leases = new LongTable<>();
   private final LeasesBySlot bySlot = new LeasesBySlot();
@@ -47,6 +52,10 @@ public final class Leases implements LeaseBinding, PermissionCheck.Attached {
   private int firstFreeSlot = 1;
 
   private long idsHash;
+
+  // For other threads.
+  private final Map<Long, Long> roughKeyCounts = new ConcurrentHashMap<>();
+  private volatile boolean hasAny;
 
   private Leases(long ttlMinSeconds) {
     this.ttlMinSeconds = ttlMinSeconds;
@@ -118,6 +127,7 @@ public final class Leases implements LeaseBinding, PermissionCheck.Attached {
     leases.add(lease.id(), lease);
     bySlot.set(lease.slot(), lease);
     idsHash += hash(lease.id());
+    hasAny = true;
   }
 
   /// Equal for equal sets of IDs, on members of all versions.
@@ -140,6 +150,8 @@ public final class Leases implements LeaseBinding, PermissionCheck.Attached {
     slots.clear(lease.slot());
     bySlot.set(lease.slot(), null);
     idsHash -= hash(id);
+    roughKeyCounts.remove(id);
+    hasAny = leases.size() > 0;
     firstFreeSlot = Math.min(firstFreeSlot, lease.slot());
     batch.delete(BucketName.LEASE, key(id));
   }
@@ -163,6 +175,16 @@ public final class Leases implements LeaseBinding, PermissionCheck.Attached {
   /// How many keys hang on `lease`.
   public long keyCount(Lease lease) {
     return keys.count(lease.slot());
+  }
+
+  /// How many keys hang on a lease, give or take [#ROUGH_KEYS]; 0 if there is no such lease. Any thread.
+  public long roughKeyCount(long id) {
+    return roughKeyCounts.getOrDefault(id, 0L);
+  }
+
+  /// Any thread.
+  public boolean hasAny() {
+    return hasAny;
   }
 
   /// The length of all keys that hang on `lease`.
@@ -208,11 +230,21 @@ public final class Leases implements LeaseBinding, PermissionCheck.Attached {
   public void attach(int slot, byte[] key) {
     Invariant.check(slots.get(slot), "a key is attached to a lease that does not exist");
     keys.add(slot, key);
+    countKeys(slot, 1);
   }
 
   @Override
   public void detach(int slot, byte[] key) {
     keys.remove(slot, key);
+    countKeys(slot, -1);
+  }
+
+  private void countKeys(int slot, int change) {
+    Lease lease = Objects.requireNonNull(bySlot.get(slot));
+    long count = lease.countKeys(change);
+    if (count > 0 && count % ROUGH_KEYS == 0) {
+      roughKeyCounts.put(lease.id(), count);
+    }
   }
 
   /// Structural self-check, for tests and the simulator.

@@ -1,6 +1,7 @@
 package dev.kvorum.sim.client;
 
 import dev.kvorum.env.Bytes;
+import dev.kvorum.member.write.Contention;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.sim.model.Answer;
@@ -23,6 +24,11 @@ public final class QuietClient {
 
   /// For the delays of disks, network and scheduler in one request.
   private static final long SLACK_NANOS = 20_000_000;
+
+  /// A member closes its window only when it has seen the quiet client wait, and its log must drain then.
+  private static final int PUTS_UNTIL_NOTICED = 6;
+
+  private static final long FLOOD_COST_MIN = Contention.FLOOD_FACTOR * Node.costOf(128);
 
   /// A watch begins this many revisions before the last put.
   private static final int WATCH_REVISIONS = 3;
@@ -64,20 +70,26 @@ public final class QuietClient {
 
   /// @return its revision, or 0
   private long put() {
-    long before = node.appliedCost();
-    long revision = ask(Request.Put.of(KEY, values.value(NUMBER, 0)));
-    requireAtMost(node.appliedCost() - before, costMax(), "the cost of the entries applied during a put");
+    long revision = 0;
+    long cost = Long.MAX_VALUE;
+    for (int i = 0; i < PUTS_UNTIL_NOTICED && cost > costMax(); i++) {
+      long before = node.appliedCost();
+      revision = ask(Request.Put.of(KEY, values.value(NUMBER, 0)));
+      cost = node.appliedCost() - before;
+    }
+    requireAtMost(cost, costMax(), "the cost of the entries applied during a put");
     return revision;
   }
 
   /// A busy member has its window in Raft, with the reserve and one entry that exceeds it. One window is being applied
   /// when the put arrives, and the next may follow before the put is answered. Each noisy connection may have one turn.
+  /// A connection that is not far heavier than the quiet one does not count as a flood.
   private long costMax() {
     long windowCost = cluster.scenario().noise().windowCost();
     long cost = SLACK_NANOS / nanosPerCost;
     for (NoisyClient client : noisy) {
       long entryCost = Node.costOf(client.noise().bytesMax());
-      cost += 4 * (windowCost + entryCost) + client.connections() * entryCost;
+      cost += 4 * (windowCost + entryCost) + client.connections() * Math.max(entryCost, FLOOD_COST_MIN);
     }
     return cost;
   }

@@ -193,7 +193,7 @@ public final class AdmissionJudge {
       if (load.inReserve() > 0) {
         cluster.countOnce("admission: reserve of " + (load.inReserve() < Node.costOf(0) ? "slots" : "the window"));
       }
-      if (member.fairness().isEnabled() && load.capacity() > member.config().batches().windowCost()) {
+      if (load.capacity() > member.config().batches().windowCost() && load.capacity() < Long.MAX_VALUE) {
         cluster.countOnce("admission: grown window");
       }
     }

@@ -104,7 +104,6 @@ class LeaderChangeTest {
     assertThat(answers).containsExactly(EtcdError.TIMEOUT_DUE_TO_LEADER_FAIL.message());
   }
 
-  /// The backlog is larger than the window of proposals, so a part of it still waits when there is a leader again.
   @Test
   void writesThatWaitForALeaderAreAppliedOrEndWithEtcdsDeadline() {
     Node follower = follower();

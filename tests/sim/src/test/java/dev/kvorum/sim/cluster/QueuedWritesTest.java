@@ -9,17 +9,14 @@ import dev.kvorum.member.request.Reply;
 import dev.kvorum.sim.net.Weather;
 import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A write that waits is refused only behind other writes. Otherwise it times out, as in etcd.
+/// The writes of a lone client are served, or time out as in etcd.
 class QueuedWritesTest {
-  private static final String REFUSED = "etcdserver: too many requests";
-
   private final Stage stage = new Stage(1, Scenarios.quiet(3, false, 100_000, 100_000));
   private final List<String> results = new ArrayList<>();
 
@@ -41,19 +38,6 @@ class QueuedWritesTest {
     assertThat(stage.within(30 * SECOND, () -> results.size() == count)).isTrue();
   }
 
-  @Test
-  void behindTooManyOthersItIsRefusedAndNoneHasAnUnknownOutcome() {
-    Node leader = leader();
-    leader.slowWork(2_000, 0);
-
-    put(leader, 5_000);
-
-    assertThat(results).containsOnly("OK", REFUSED);
-    assertThat(Objects.requireNonNull(leader.member()).currentRevision() - 1)
-        .isEqualTo(Collections.frequency(results, "OK"));
-  }
-
-  /// A window that only doubles in each round trip would need seven of them.
   @ParameterizedTest
   @CsvSource({"600, 1, true", "600, 1, false", "1200, 1, true", "1200, 1, false", "0, 700, true", "0, 700, false"})
   void aBurstIsServedInTimeOnSlowDisksAndOverLongDistances(long syncMillis, long roundTripMillis, boolean atLeader) {

@@ -11,6 +11,7 @@ import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
 import dev.kvorum.api.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kvorum.api.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kvorum.api.etcdserverpb.MoveLeaderRequest;
+import dev.kvorum.member.consensus.LeaderTransfers;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.raft.Message;
@@ -26,7 +27,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What becomes of leases at a planned transfer. The members are 40 ms apart.
+/// What becomes of leases at a transfer of the leadership. The members are 40 ms apart.
 class RemainingTtlsTest {
   private static final long MILLISECOND = SECOND / 1_000;
 
@@ -49,10 +50,10 @@ class RemainingTtlsTest {
     target = cluster.nodes().get((cluster.nodes().indexOf(leader) + 1) % cluster.nodes().size());
   }
 
+  /// As the placement policy does.
   private void beginTransfer() {
     findRoles();
-    MoveLeaderRequest move = MoveLeaderRequest.newBuilder().setTargetID(target.id()).build();
-    memberOf(leader).maintenance().moveLeader(move, Caller.LOCAL, Reply.of(_ -> {}, _ -> {}));
+    memberOf(leader).transfers().transferTo(target.id(), LeaderTransfers.Ttls.REMAINING, () -> {}, _ -> {});
   }
 
   private void transfer() {
@@ -96,16 +97,34 @@ class RemainingTtlsTest {
   }
 
   @Test
-  void aLeaderThatStopsPassesTheTtlsOn() {
+  void aTransferForACutLinkPassesTheTtlsOn() {
+    Node third = cluster.nodes().stream().filter(node -> node != leader && node != target).findAny().orElseThrow();
+    cluster.network().partition(List.of(leader.address()), List.of(third.address()));
+    assertThat(stage.within(10 * SECOND, () -> Stage.leads(target))).isTrue();
+
+    assertThat(ttlOf(1, target)).isBetween(29L, 40L);
+  }
+
+  @Test
+  void afterAStopEachLeaseGetsItsWholeTtl() {
     leader.terminate(() -> {});
     assertThat(stage.within(2 * SECOND, () -> leader.phase() == Node.Phase.DOWN)).isTrue();
 
-    assertThat(ttlOf(1, target)).isBetween(38L, 40L);
+    assertThat(ttlOf(1, target)).isBetween(59L, 61L);
+  }
+
+  @Test
+  void afterMoveLeaderEachLeaseGetsItsWholeTtl() {
+    MoveLeaderRequest move = MoveLeaderRequest.newBuilder().setTargetID(target.id()).build();
+    memberOf(leader).maintenance().moveLeader(move, Caller.LOCAL, Reply.of(_ -> {}, _ -> {}));
+    assertThat(stage.within(SECOND, () -> Stage.leads(target))).isTrue();
+
+    assertThat(ttlOf(1, target)).isBetween(59L, 61L);
   }
 
   @Test
   @LongTier
-  void aLeaderThatStopsPassesOnMoreTtlsThanOneAnswerHolds() {
+  void aTransferPassesOnMoreTtlsThanOneAnswerHolds() {
     int leases = 100_000;
     List<Encoded> granted = new ArrayList<>();
     for (int id = 2; id < leases + 2; id++) {
@@ -118,8 +137,7 @@ class RemainingTtlsTest {
     }
     stage.pass(10 * SECOND);
 
-    leader.terminate(() -> {});
-    assertThat(stage.within(10 * SECOND, () -> leader.phase() == Node.Phase.DOWN)).isTrue();
+    transfer();
 
     for (long id = 2; id < leases + 2; id += 2_500) {
       assertThat(ttlOf(id, target)).isBetween(3_500L, 3_590L);
