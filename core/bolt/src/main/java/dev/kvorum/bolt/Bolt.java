@@ -16,10 +16,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owned by one loop, except for [#beginRead], [#stats] and the getters, which any thread may call.
 public final class Bolt implements AutoCloseable {
-  /// A large commit is synced in parts of this size. A sync of another file on the same disk, such as the WAL, can have
-  /// to wait for all that is being written out.
-  private static final long UNSYNCED_BYTES_MAX = 4 << 20;
-
   /// The file grows by this much at a time.
   private static final long GROWTH_BYTES = 16 << 20;
 
@@ -44,6 +40,7 @@ public final class Bolt implements AutoCloseable {
   /// Whether the newest state is known to be on disk, and not only in the system's cache.
   private boolean newestIsDurable;
   private long unsyncedBytes;
+  private long partBytes = CommitSteps.PART_BYTES_MIN;
 
   /// Physical pages of the list of free pages the file was opened with; 0 if it had none.
   private int listSpan;
@@ -280,9 +277,14 @@ public final class Bolt implements AutoCloseable {
     }
   }
 
+  /// See [CommitSteps#partBytes].
+  void syncEvery(long bytes) {
+    partBytes = bytes;
+  }
+
   /// @param pages whole pages, from index 0 to the limit
   void writePages(ByteBuffer pages, long position) throws IOException {
-    if (unsyncedBytes >= UNSYNCED_BYTES_MAX) {
+    if (unsyncedBytes >= partBytes) {
       sync();
     }
     unsyncedBytes += pages.remaining();

@@ -76,6 +76,7 @@ public final class WriteTx implements Tx {
     bolt.ensureNewestIsDurable();
     PageWriter out = bolt.pageWriter();
     out.beginCommit();
+    bolt.syncEvery(steps.partBytes());
     steps.begun();
     new Rebalance(this).run(root);
     steps.rebalanced();
@@ -89,6 +90,7 @@ public final class WriteTx implements Tx {
     if (out.writeCalls > 0) {
       bolt.sync();
     }
+    steps.synced();
     Meta meta = new Meta(bolt.pageSize(), rootId, root.sequence(), freelist, pageCount, id());
     writeMeta(meta);
     steps.written();

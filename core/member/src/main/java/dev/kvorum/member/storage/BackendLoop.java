@@ -39,6 +39,7 @@ public final class BackendLoop {
   private final MemberConfig config;
   private final Meters meters;
   private final Loop loop;
+  private final CommitTimes commitTimes;
   private final CommitProgress progress = new CommitProgress();
   private Backend backend;
   private @Nullable Defragmenting defragmenting;
@@ -52,6 +53,7 @@ public final class BackendLoop {
     this.config = config;
     this.backend = backend;
     this.meters = meters;
+    this.commitTimes = new CommitTimes(world.clock(), meters);
     this.loop =
         world.loops().loop("backend", Integer.MAX_VALUE, () -> {}, failure -> halt.because("backend loop", failure));
   }
@@ -105,7 +107,7 @@ public final class BackendLoop {
           long begun = world.clock().nanos();
           written = true;
           writtenNanos = begun;
-          BackendCommit commit = backend.write(batch, new CommitTimes(world.clock(), meters));
+          BackendCommit commit = backend.write(batch, commitTimes);
           meters.backendCommitted(world.clock().nanos() - begun);
           progress.end();
           committed.accept(commit);

@@ -1,6 +1,7 @@
 package dev.kvorum.sim.client;
 
 import dev.kvorum.api.etcdserverpb.MoveLeaderRequest;
+import dev.kvorum.member.consensus.LeaderTransfers;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.sim.world.Scheduler;
@@ -8,7 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /// An operator that transfers the leadership: usually a valid request to the leader, and sometimes with a wrong
-/// recipient or target.
+/// recipient or target. Half of the transfers pass on the remaining TTLs, as those of the placement policy do.
 public final class TransferClient {
   private static final long TIMEOUT_NANOS = 10_000_000_000L;
 
@@ -16,6 +17,7 @@ public final class TransferClient {
   private final Scheduler scheduler;
   private final SplittableRandom random;
   private final Caller caller;
+  private int transfers;
 
   public TransferClient(Cluster cluster, SplittableRandom random) {
     this.cluster = cluster;
@@ -42,12 +44,17 @@ public final class TransferClient {
 
   private void move(Node asked, Node heir) {
     MoveLeaderRequest request = MoveLeaderRequest.newBuilder().setTargetID(heir.id()).build();
+    boolean passesTtls = transfers++ % 2 == 1 && heir.isReady();
     Heard heard =
         caller.ask(
             asked,
             TIMEOUT_NANOS,
-            (member, from, reply) ->
-                member.maintenance().moveLeader(request, from, cluster.placementJudge().moving(member, heir, reply)));
+            (member, from, reply) -> {
+              member.maintenance().moveLeader(request, from, cluster.placementJudge().moving(member, heir, reply));
+              if (passesTtls) { // Raft ignores a second transfer to the same target
+                member.transfers().transferTo(heir.id(), LeaderTransfers.Ttls.REMAINING, () -> {}, _ -> {});
+              }
+            });
     String came =
         switch (heard) {
           case Heard.Answered _ -> "moved";
