@@ -91,7 +91,7 @@ public final class Contention {
     return raisedTicksLeft > 0;
   }
 
-  /// The flows of a write that has arrived.
+  /// Counts a write until its [Write#end].
   Write begin(ClientId client, long cost) {
     return new Write(client, cost);
   }

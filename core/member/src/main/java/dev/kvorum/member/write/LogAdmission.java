@@ -40,6 +40,7 @@ final class LogAdmission {
   private final Predicate<Proposal> hasMemory;
   private final Predicate<Proposal> mayEnter;
   private final AtomicLong othersCost = new AtomicLong();
+  private long sentBytes;
   private long ownAppliedCost;
   private long lastAppliedNanos;
   private boolean isPausing;
@@ -115,10 +116,19 @@ final class LogAdmission {
   void sent(Proposal proposal) {
     proposal.appliedCostWhenSent = backlog.appliedCost();
     proposal.ownAppliedCostWhenSent = ownAppliedCost;
+    sentBytes += proposal.bytes();
+  }
+
+  /// Of the proposals that Raft has taken, until they [#leave].
+  long sentBytes() {
+    return sentBytes;
   }
 
   /// Takes a proposal out of the queue, or frees its room. A second call does nothing.
   void leave(Proposal proposal) {
+    if (proposal.state == Proposal.State.IN_RAFT && proposal.isInside()) {
+      sentBytes -= proposal.bytes();
+    }
     gateOf(proposal).leave(proposal);
   }
 

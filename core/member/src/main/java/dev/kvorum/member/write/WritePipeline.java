@@ -60,9 +60,6 @@ public final class WritePipeline implements RaftLoop.Writes {
   private final Set<Proposal> inRaft = new LinkedHashSet<>();
   private long batchBytes;
 
-  /// Of the proposals in [#inRaft].
-  private long inRaftBytes;
-
   /// The leader that has got the proposals in Raft, and its term.
   private long leader;
 
@@ -161,9 +158,7 @@ public final class WritePipeline implements RaftLoop.Writes {
     long now = ended.isEmpty() ? 0 : clock.nanos();
     for (Proposal proposal = ended.poll(); proposal != null; proposal = ended.poll()) {
       admission.ended(proposal, now);
-      if (inRaft.remove(proposal)) {
-        inRaftBytes -= proposal.bytes();
-      }
+      inRaft.remove(proposal);
       proposal.moveTo(State.DONE);
     }
     admission.measure();
@@ -174,7 +169,6 @@ public final class WritePipeline implements RaftLoop.Writes {
     inRaft.forEach(admission::leave);
     interrupted.leaderChanged(inRaft);
     inRaft.clear();
-    inRaftBytes = 0;
     if (node.lead() != 0 && node.lead() != leader) {
       timeoutCause.elected(clock.nanos());
     }
@@ -187,7 +181,7 @@ public final class WritePipeline implements RaftLoop.Writes {
     int bytes = proposal.bytes();
     return backlog.admits(bytes, batchBytes)
         && (WriteBacklog.isSmall(bytes) || !held.holdsAny())
-        && (node.isLeader() || backlog.mayForward(bytes, inRaftBytes + batchBytes));
+        && (node.isLeader() || backlog.mayForward(bytes, admission.sentBytes() + batchBytes));
   }
 
   private void addToBatch(Proposal proposal) {
@@ -238,7 +232,6 @@ public final class WritePipeline implements RaftLoop.Writes {
     proposal.proposedNanos = nowNanos;
     admission.sent(proposal);
     inRaft.add(proposal);
-    inRaftBytes += proposal.bytes();
   }
 
   private void refuse(Proposal proposal, EtcdException why) {
