@@ -1,6 +1,5 @@
 package dev.kvorum.member.write;
 
-import dev.kvorum.env.Clock;
 import dev.kvorum.member.apply.AppliedState;
 import dev.kvorum.member.apply.CommitTime;
 import dev.kvorum.member.config.MemberConfig;
@@ -32,7 +31,6 @@ final class LogAdmission {
   private final WriteBacklog backlog;
   private final MemoryBudget memory;
   private final AppliedState state;
-  private final Clock clock;
   private final Contention contention;
   private final ProposalWindow window;
   private final FairGate<Proposal> ordinaryGate;
@@ -58,7 +56,6 @@ final class LogAdmission {
     this.backlog = raftLoop.backlog();
     this.memory = memory;
     this.state = state;
-    this.clock = fairness.clock();
     this.contention = new Contention(config);
     this.window = new ProposalWindow(config.batches().windowCost(), config.raft().tickNanos());
     this.hasMemory = hasMemory;
