@@ -21,6 +21,7 @@ public final class FairGate<T extends Ticket> {
 
   private final LongSupplier capacity;
   private final int waitingMax;
+  private final MemoryBudget budget;
   private final Clock clock;
   private final Delays delays;
   private final FairOrder<T> order;
@@ -44,6 +45,7 @@ public final class FairGate<T extends Ticket> {
     this.waiting = new WaitQueue<>(fairness, owner, new LinkedHashSet<>(), order, this::abandoned);
     this.capacity = capacity;
     this.waitingMax = waitingMax;
+    this.budget = fairness.budget();
     this.clock = fairness.clock();
     this.delays = fairness.delays();
     fairness.add(this);
@@ -75,9 +77,9 @@ public final class FairGate<T extends Ticket> {
         && reserve.ofConnection(ticket.client) + ticket.size <= Math.ceilDiv(size, RESERVE_PARTS_OF_CONNECTION);
   }
 
-  /// Adds a request to the queue, or refuses it if its client has its share of the queue.
+  /// Adds a request to the queue, or refuses it if its client has its share of the queue while memory is short.
   public void await(T ticket) {
-    if (!mayWait(ticket.client)) {
+    if (budget.isUnderPressure() && !mayWait(ticket.client)) {
       refuseAsOverload(ticket);
       return;
     }
@@ -156,6 +158,7 @@ public final class FairGate<T extends Ticket> {
     leave(ticket);
     ticket.trace().overShare(ticket.resource);
     delays.refused(ticket.resource);
+    budget.count(Protection.REFUSAL);
     ticket.refuse(MemoryBudget.refusal());
   }
 }

@@ -58,7 +58,18 @@ class FairSlotsTest {
   }
 
   @Test
+  void withoutPressureTheQueueHasNoLimit() {
+    submit(NOISY, "noisy", 1_000);
+
+    assertThat(refused).isEmpty();
+    assertThat(Protection.values()).allMatch(each -> fairness.budget().actions(each) == 0);
+    submit(QUIET, "quiet", 2);
+    assertThat(fairness.budget().actions(Protection.THREAD_WAIT)).isEqualTo(2);
+  }
+
+  @Test
   void onlyTheConnectionThatFillsTheQueueIsRefused() {
+    fairness.budget().force(1);
     submit(NOISY, "noisy", 200);
     submit(SAME_HOST, "same host", 3);
     submit(QUIET, "quiet", 3);
@@ -69,6 +80,7 @@ class FairSlotsTest {
 
   @Test
   void aQuietConnectionMayWaitWhenTheOtherConnectionsOfItsClientHaveFilledTheirShare() {
+    fairness.budget().force(1);
     for (int port = 10; port < 16; port++) {
       submit(caller("10.0.0.1:" + port), "noisy", 200);
     }
@@ -79,6 +91,7 @@ class FairSlotsTest {
 
   @Test
   void manyConnectionsCannotMakeTheQueueEndless() {
+    fairness.budget().force(1);
     for (int port = 0; port < 1_000; port++) {
       submit(caller("10.0.0.1:" + port), "noisy", 1);
     }
