@@ -184,6 +184,25 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- runs on the versions of gRPC and Netty that are here -->
+      <groupId>com.ibm.etcd</groupId>
+      <artifactId>etcd-java</artifactId>
+      <version>0.0.24</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- etcd-java needs these classes. Without their native library, all clients here still use NIO. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-classes-epoll</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>dev.kvorum</groupId>
       <artifactId>testing</artifactId>
     </dependency>

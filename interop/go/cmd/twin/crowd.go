@@ -11,7 +11,6 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
-	"go.uber.org/zap"
 	"google.golang.org/grpc/metadata"
 )
 
@@ -20,7 +19,7 @@ const (
 	// Each watch ends with the event of this key.
 	lastKey = crowdPrefix + "last"
 	// How long a patient client waits for an answer, for a new watch, or for the last event.
-	waitLimit = 30 * time.Second
+	waitLimit = 20 * time.Second
 	// How long impatient clients repeat their requests.
 	impatientPeriod = 8 * time.Second
 )
@@ -30,8 +29,11 @@ type crowd struct {
 	Connections, Keys, ValueBytes, Requests, PatienceMillis, Watches int
 	Endpoint, Request, Patience, History                             string
 	WatchOptions                                                     []string
+	SlowClients, SlowBytesPerSecond                                  int
+	SlowUse                                                          string
 
 	value             []byte
+	storedRevision    int64
 	clients           []*clientv3.Client
 	requests, watches tally
 	watching          sync.WaitGroup
@@ -47,6 +49,7 @@ var theCrowd crowd
 type tally struct {
 	sync.Mutex
 	served, abandoned, failed int
+	slowest                   time.Duration
 	firstError                string
 }
 
@@ -65,8 +68,18 @@ func (t *tally) add(err error, isAbandoned bool) {
 	}
 }
 
+// addRequest counts a request that has just ended.
+func (t *tally) addRequest(start time.Time, err error, isAbandoned bool) {
+	t.add(err, isAbandoned)
+	t.Lock()
+	defer t.Unlock()
+	if err == nil {
+		t.slowest = max(t.slowest, time.Since(start))
+	}
+}
+
 func (t *tally) String() string {
-	return fmt.Sprint(t.served, t.abandoned, t.failed, " ", t.firstError)
+	return fmt.Sprint(t.served, t.abandoned, t.failed, t.slowest.Milliseconds(), " ", t.firstError)
 }
 
 // crowdVerb runs a step of the crowd. The command's own client has all endpoints, and is no part of the load.
@@ -96,16 +109,18 @@ func (w *crowd) store(c command) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), waitLimit)
 	defer cancel()
 	for batch := range slices.Chunk(puts, max(1, min(128, 1_000_000/w.ValueBytes))) {
-		if _, err := c.client.Txn(ctx).Then(batch...).Commit(); err != nil {
+		response, err := c.client.Txn(ctx).Then(batch...).Commit()
+		if err != nil {
 			return "", err
 		}
+		w.storedRevision = response.Header.Revision
 	}
 	return "", nil
 }
 
 func (w *crowd) connect() (clients []*clientv3.Client, err error) {
-	for range w.Connections {
-		client, err := clientv3.New(clientv3.Config{Endpoints: []string{w.Endpoint}, Logger: zap.NewNop()})
+	for i := range w.Connections {
+		client, err := connectOver(link{host: i}, w.Endpoint)
 		if err != nil {
 			return nil, err
 		}
@@ -155,6 +170,8 @@ func (w *crowd) openWatch(ctx context.Context, number int) clientv3.WatchChan {
 			options = append(options, clientv3.WithPrevKV())
 		case "fragment":
 			options = append(options, clientv3.WithFragment())
+		case "from-revision":
+			options = append(options, clientv3.WithRev(w.storedRevision+1))
 		}
 	}
 	return w.clients[number%len(w.clients)].Watch(ctx, key, options...)
@@ -180,6 +197,10 @@ func (w *crowd) countEvents(responses clientv3.WatchChan) (count int64, _ error)
 }
 
 func (w *crowd) press(command) (string, error) {
+	if w.SlowClients > 0 {
+		err := w.pressBesideSlowClients()
+		return w.requests.String(), err
+	}
 	err := w.wave()
 	for start := time.Now(); err == nil && w.Patience != "patient" && time.Since(start) < impatientPeriod; {
 		err = w.wave()
@@ -217,8 +238,9 @@ func (w *crowd) wave() (err error) {
 	for i := range w.Requests {
 		op := w.operation(i)
 		sending.Go(func() {
+			start := time.Now()
 			_, err := clients[i%len(clients)].Do(ctx, op)
-			w.requests.add(err, w.Patience != "patient" && !time.Now().Before(giveUpTime))
+			w.requests.addRequest(start, err, w.Patience != "patient" && !time.Now().Before(giveUpTime))
 		})
 	}
 	sending.Wait()

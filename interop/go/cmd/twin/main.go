@@ -1,5 +1,5 @@
 // Command twin is etcd's Go client in the twin trial. Driver.java in dev.kvorum.interop.twin describes the commands and
-// the replies, and Crowd.java those of the pressure scenarios.
+// the replies, and Crowd.java those of the pressure scenarios. "twin proxy ADDRESS MEMBER" is Go's reverse proxy.
 package main
 
 import (
@@ -35,6 +35,9 @@ var verbs = map[string]func(command) error{
 }
 
 func main() {
+	if len(os.Args) == 4 && os.Args[1] == "proxy" {
+		log.Fatal(serveProxy(os.Args[2], os.Args[3]))
+	}
 	clients := map[string]*clientv3.Client{}
 	for input := bufio.NewScanner(os.Stdin); input.Scan(); {
 		words := strings.Fields(input.Text())

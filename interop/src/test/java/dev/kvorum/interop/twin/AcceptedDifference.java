@@ -13,16 +13,6 @@ enum AcceptedDifference {
       return finding.activity().kind() == Kind.PROCESS && finding.harm() == Harm.LATER_RECOVERY;
     }
   },
-  JETCD_REPORTS_A_RESUME("A member that cannot serve ends jetcd's streams, so that they resume on a member that can.") {
-    @Override
-    boolean covers(Scenario scenario, Finding finding) {
-      return finding.activity().library() == Library.JETCD
-          && finding.activity().kind() != Kind.PUT
-          && finding.activity().kind() != Kind.GET
-          && finding.harm() == Harm.ERROR
-          && finding.detail().matches("UNAVAILABLE etcdserver: [^;]*this member[^;]*");
-    }
-  },
   LOST_WRITE_FAILS_EARLY("The application can repeat the write as soon as there is a new leader.") {
     @Override
     boolean covers(Scenario scenario, Finding finding) {

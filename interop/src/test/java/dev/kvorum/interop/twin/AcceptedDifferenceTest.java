@@ -30,14 +30,12 @@ class AcceptedDifferenceTest {
   }
 
   @Test
-  void onlyJetcdMayHearThatAMemberHasEndedItsStream() {
+  void noLibraryMayHearThatAMemberHasEndedItsStream() {
     String text = "UNAVAILABLE etcdserver: this member cannot reach a leader";
     for (Library library : Library.values()) {
-      Finding finding = new Finding(new Activity(library, 1, Kind.WATCH), Harm.ERROR, text, false);
-      assertThat(AcceptedDifference.of(Scenario.draw(1, 0), finding).isPresent()).isEqualTo(library == Library.JETCD);
+      Finding finding = new Finding(new Activity(library, 1, Kind.WATCH), Harm.ERROR, text);
+      assertThat(AcceptedDifference.of(Scenarios.draw(1, 0), finding)).isEmpty();
     }
-    Finding more = new Finding(new Activity(Library.JETCD, 1, Kind.WATCH), Harm.ERROR, "EmptyResponse; " + text, false);
-    assertThat(AcceptedDifference.of(Scenario.draw(1, 0), more)).isEmpty();
   }
 
   @Test
@@ -47,19 +45,19 @@ class AcceptedDifferenceTest {
     for (Map<String, String> errors : List.of(Map.<String, String>of(), Map.of("DeadlineExceeded", "late"))) {
       Observation etcd = new Observation(null, 9, 9 - errors.size(), Duration.ZERO, errors);
       Observation here = new Observation(null, 9, 8, Duration.ZERO, Map.of("Unavailable", early));
-      Finding finding = Judge.compare(Map.of(put, etcd), Map.of(put, here)).getFirst();
-      assertThat(AcceptedDifference.of(Scenario.draw(1, 0), finding).isEmpty()).isEqualTo(errors.isEmpty());
+      Finding finding = new Judge(Duration.ZERO).compare(Map.of(put, etcd), Map.of(put, here)).getFirst();
+      assertThat(AcceptedDifference.of(Scenarios.draw(1, 0), finding).isEmpty()).isEqualTo(errors.isEmpty());
     }
   }
 
   @Test
   void noRowAcceptsALostWatchOrFewerServedPuts() {
-    for (int number = 0; number < 4 * Scenario.PAIRS; number++) {
-      Scenario scenario = Scenario.draw(1, number);
+    for (int number = 0; number < 4 * Scenarios.PAIRS; number++) {
+      Scenario scenario = Scenarios.draw(1, number);
       for (Library library : Library.values()) {
         for (int member = Activity.ALL_MEMBERS; member < FaultyCluster.MEMBERS; member++) {
-          Finding lost = new Finding(new Activity(library, member, Kind.WATCH), Harm.LOST, "", false);
-          Finding fewer = new Finding(new Activity(library, member, Kind.PUT), Harm.FEWER_SERVED, "", false);
+          Finding lost = new Finding(new Activity(library, member, Kind.WATCH), Harm.LOST, "");
+          Finding fewer = new Finding(new Activity(library, member, Kind.PUT), Harm.FEWER_SERVED, "");
           assertThat(AcceptedDifference.of(scenario, lost)).isEmpty();
           assertThat(AcceptedDifference.of(scenario, fewer)).isEmpty();
         }

@@ -6,10 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /// One thing that is observed on both twins.
 ///
-/// @param library null for a member's process
-/// @param member the member's number, or [#ALL_MEMBERS] for an application that has all endpoints
+/// @param library null for a process, and for what sums up the applications of all libraries
+/// @param member the member's number, [#ALL_MEMBERS] for an application that has all endpoints, or [#PROXY]
 record Activity(@Nullable Library library, int member, Kind kind) {
   static final int ALL_MEMBERS = -1;
+  static final int PROXY = FaultyCluster.MEMBERS;
 
   enum Kind {
     PUT,
@@ -31,7 +32,7 @@ record Activity(@Nullable Library library, int member, Kind kind) {
 
   /// Such as `jetcd@m1` or `go@all`.
   String owner() {
-    String endpoint = member == ALL_MEMBERS ? "all" : "m" + member;
+    String endpoint = member == ALL_MEMBERS ? "all" : member == PROXY ? "proxy" : "m" + member;
     return library == null ? endpoint : word(library) + "@" + endpoint;
   }
 

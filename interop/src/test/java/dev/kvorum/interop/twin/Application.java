@@ -5,6 +5,8 @@ import static dev.kvorum.testing.Arguments.word;
 import dev.kvorum.api.mvccpb.KeyValue;
 import dev.kvorum.interop.twin.Activity.Kind;
 import dev.kvorum.rig.RigException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -87,8 +89,8 @@ final class Application {
     send(Kind.AWAITED_LOCK, "lock " + key(Kind.HELD_LOCK) + " " + LOCK_SECONDS);
   }
 
-  void timeOutages(boolean isOn) {
-    List.of(Kind.PUT, Kind.GET, Kind.WATCH).forEach(kind -> recorder(kind).timeOutages(isOn));
+  void time(boolean isOn) {
+    List.of(Kind.PUT, Kind.GET, Kind.WATCH).forEach(kind -> recorder(kind).time(isOn));
   }
 
   BooleanSupplier nextSuccess(Kind kind) {
@@ -104,6 +106,34 @@ final class Application {
     holdings.put(Kind.LEASE, observe(Kind.LEASE, find(keys, key(Kind.LEASE)).isEmpty() ? "its key is gone" : null));
     holdings.put(Kind.HELD_LOCK, observe(Kind.HELD_LOCK, keys.contains(lockKey) ? null : "its key is gone"));
     return lockKey.getLease();
+  }
+
+  /// After [#finish]. Whether nothing is left that a late answer or event could change.
+  boolean isSettled() {
+    Recorder watch = recorder(Kind.WATCH);
+    return recorders.values().stream().allMatch(Recorder::hasAllAnswers)
+        && (watch.end() != null || watch.missingEvents(written) == 0);
+  }
+
+  /// When the watch has got each revision.
+  Map<Long, Long> eventNanos() {
+    return recorder(Kind.WATCH).eventNanos();
+  }
+
+  /// After [#finish]. The keys have no library. A watch that has ended has no latencies, because it counts as lost.
+  ///
+  /// @param firstNanos when any application has first got each revision
+  Map<Activity, List<Duration>> latencies(Map<Long, Long> firstNanos) {
+    Map<Long, Long> ownNanos = eventNanos();
+    List<Duration> delays = new ArrayList<>();
+    for (long revision : recorder(Kind.WATCH).end() == null ? written : Set.<Long>of()) {
+      Long nanos = ownNanos.get(revision);
+      delays.add(nanos == null ? Latencies.NEVER : Duration.ofNanos(nanos - firstNanos.getOrDefault(revision, nanos)));
+    }
+    return Map.of(
+        new Activity(null, member, Kind.PUT), recorder(Kind.PUT).latencies(),
+        new Activity(null, member, Kind.GET), recorder(Kind.GET).latencies(),
+        new Activity(null, member, Kind.WATCH), delays);
   }
 
   /// After [#finish]. Late answers and events can still improve the result.

@@ -34,14 +34,13 @@ final class Crowd {
   private static final Duration HEAD_START = Duration.ofMillis(300);
 
   private static final Duration PROBE_LIMIT = Duration.ofSeconds(20);
-  private static final Tally NOTHING = new Tally(0, 0, 0, "");
+  private static final Tally NOTHING = new Tally(0, 0, 0, Duration.ZERO, "");
 
   private final Pressure pressure;
   private final FaultyCluster cluster;
   private final Driver driver;
   private Tally requests = NOTHING;
   private Tally watches = NOTHING;
-  private Duration duration = Duration.ZERO;
   private List<Integer> unresponsive = List.of();
 
   Crowd(Pressure pressure, FaultyCluster cluster, Driver driver) {
@@ -55,20 +54,16 @@ final class Crowd {
   }
 
   void openWatches() {
-    long startNanos = System.nanoTime();
     call("open-watches");
-    duration = Duration.ofNanos(System.nanoTime() - startNanos);
   }
 
   /// After [#openWatches]. Returns when the fault and the load are over, and the clients have gone.
   void pressDuring(Runnable fault) {
-    long startNanos = System.nanoTime();
     CompletableFuture<?> inflicted = CompletableFuture.runAsync(fault, Thread.ofPlatform().daemon()::start);
     Await.pause(HEAD_START.toNanos());
     requests = Tally.parse(call("press"));
     inflicted.join();
     watches = Tally.parse(call("end-watches"));
-    duration = duration.plusNanos(System.nanoTime() - startNanos);
     driver.close();
   }
 
@@ -76,7 +71,7 @@ final class Crowd {
     CompletableFuture<String> reply = new CompletableFuture<>();
     driver.send(
         members().mapToObj(member -> cluster.node(member).clientUrl()).collect(Collectors.joining(",")),
-        verb + " " + pressure.json(cluster.node(pressure.member()).clientUrl()),
+        verb + " " + pressure.json(cluster.routeUrl()),
         (outcome, text) -> {
           if (outcome.equals("ok")) {
             reply.complete(text);
@@ -110,8 +105,7 @@ final class Crowd {
 
   /// After [#probeMembers].
   PressureOutcome outcome() {
-    return new PressureOutcome(
-        requests, watches, duration, members().mapToObj(cluster::peakBytes).toList(), unresponsive);
+    return new PressureOutcome(requests, watches, cluster.peakBytes(), unresponsive);
   }
 
   private static IntStream members() {

@@ -7,8 +7,8 @@ import java.util.List;
 
 /// The faults, with their amounts in milliseconds for each [Severity]. [FaultyCluster] carries them out.
 ///
-/// The amounts lie between Kvorum's thresholds: a heartbeat (0.1 s), an election timeout (1 s), a member that cannot
-/// serve (4 and 5 s), a request's timeout (7 s), and a silent snapshot (30 s).
+/// The amounts lie between Kvorum's default thresholds: a heartbeat (0.1 s), an election timeout (1 s), a member that
+/// cannot serve (4 and 5 s), a request's timeout (7 s), and a silent snapshot (30 s).
 enum Fault {
   /// The amount is the time of one sync, for [#SLOW_PERIOD].
   SLOW_WAL(50, 600, 1_200),

@@ -3,6 +3,8 @@ package dev.kvorum.interop.twin;
 import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.KVGrpc;
 import dev.kvorum.api.etcdserverpb.PutRequest;
+import dev.kvorum.interop.twin.Scenario.Target;
+import dev.kvorum.rig.ChildProcess;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Conditions;
 import dev.kvorum.rig.Host;
@@ -19,12 +21,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// The three members of one twin, and the fault of a scenario.
+/// The three members of one twin, their proxy, and the fault of a scenario.
 final class FaultyCluster implements AutoCloseable {
   static final int MEMBERS = 3;
 
-  /// The only flags that differ from the defaults. With these, a hundred puts make a snapshot necessary.
+  /// With these flags, a hundred puts make a snapshot necessary.
   private static final List<String> SHORT_LOG = List.of("--snapshot-count=50", "--snapshot-catchup-entries=50");
 
   private static final String SNAPSHOT_BEGINS = "sending database snapshot";
@@ -34,36 +38,83 @@ final class FaultyCluster implements AutoCloseable {
   private static final Duration RESTART_LIMIT = Duration.ofSeconds(10);
 
   private final Scenario scenario;
+  private final Setting setting;
   private final Cluster cluster;
+  private final @Nullable Proxy proxy;
   private final List<SlowDisk> disks = new ArrayList<>();
   private final CompletableFuture<Duration> downtime = new CompletableFuture<>();
   private volatile Duration restart = Duration.ZERO;
+  private @Nullable IdleLease lease;
+  private volatile @Nullable CompletableFuture<Duration> leaseTime;
 
   FaultyCluster(Scenario scenario, Path directory) {
     this.scenario = scenario;
-    for (int i = 0; i < MEMBERS && scenario.fault().hitsDisk(); i++) {
+    setting = scenario.setting();
+    for (int i = 0; i < MEMBERS && (scenario.fault().hitsDisk() || setting.sync().isPositive()); i++) {
       disks.add(new SlowDisk(directory.resolve("m" + i)));
     }
+    List<String> flags = new ArrayList<>(scenario.fault() == Fault.SNAPSHOT ? SHORT_LOG : List.of());
+    long electionMillis = setting.electionTimeout().toMillis();
+    flags.addAll(List.of("--election-timeout=" + electionMillis, "--heartbeat-interval=" + electionMillis / 10));
     cluster =
         new Cluster(
             directory,
-            Conditions.NONE.withMemory(scenario.memoryMebibytes()),
-            scenario.fault() == Fault.SNAPSHOT ? SHORT_LOG : List.of(),
+            Conditions.NONE.withMemory(setting.memoryMebibytes()),
+            flags,
             number -> disks.isEmpty() ? Host.LOOPBACK : disks.get(number).host());
+    proxy = setting.route() == Route.DIRECT ? null : new Proxy(setting, directory);
   }
 
-  void start(Program program) {
+  /// @param tools what `interop/build-etcd` has built
+  void start(Program program, Path tools) {
     cluster.found(
         Collections.nCopies(MEMBERS, program),
         scenario.fault().hitsLinks() ? node -> node.peerRelay().coverConnectionsOf(node) : _ -> {});
+    if (proxy != null) {
+      proxy.start(cluster.nodes(), tools);
+    }
     if (scenario.pressure() != null) {
-      cluster.nodes().forEach(Node::trackMemory);
+      servers().forEach(ChildProcess::trackMemory);
     }
   }
 
-  /// The most anonymous resident memory that any process of the member has had. Only with [Pressure].
-  long peakBytes(int member) {
-    return node(member).anonymousPeakBytes();
+  /// The processes of the twin's own program: the members, and then a `grpc-proxy`.
+  private List<ChildProcess> servers() {
+    Stream<Proxy> own = setting.route() == Route.GRPC_PROXY ? Stream.ofNullable(proxy) : Stream.empty();
+    return Stream.<ChildProcess>concat(cluster.nodes().stream(), own).toList();
+  }
+
+  /// The most anonymous resident memory that each of the [#servers] has had. Only with [Pressure].
+  List<Long> peakBytes() {
+    return servers().stream().map(ChildProcess::anonymousPeakBytes).toList();
+  }
+
+  /// Where the [Route] begins.
+  String routeUrl() {
+    return proxy == null ? node(setting.member()).clientUrl() : proxy.url();
+  }
+
+  /// Where the applications of a library reach a member.
+  String url(int member, Library library) {
+    return member == setting.member() && library.canTake(setting.route()) ? routeUrl() : node(member).clientUrl();
+  }
+
+  /// The last step before the load. Until then the disks are fast, which shortens a play.
+  void prepare() {
+    if (scenario.fault().restarts() && scenario.target() == Target.LEADER) {
+      lease = IdleLease.grant(node(0));
+    }
+    resetDisks();
+  }
+
+  private void resetDisks() {
+    disks.forEach(disk -> disk.delay(setting.sync(), setting.sync()));
+  }
+
+  /// See [IdleLease]. Null unless the leader was restarted.
+  @Nullable Duration leaseTime() {
+    CompletableFuture<Duration> time = leaseTime;
+    return time == null ? null : time.join();
   }
 
   void electFirstMember() {
@@ -88,10 +139,10 @@ final class FaultyCluster implements AutoCloseable {
   void inflict(CompletableFuture<Duration> leastDowntime) {
     Duration amount = scenario.fault().amount(scenario.severity());
     switch (scenario.fault()) {
-      case SLOW_WAL -> delaySyncs(amount, Duration.ZERO, Fault.SLOW_PERIOD);
-      case SLOW_DATABASE -> delaySyncs(Duration.ZERO, amount, Fault.SLOW_PERIOD);
-      case HUNG_WAL -> delaySyncs(FOREVER, Duration.ZERO, amount);
-      case HUNG_DATABASE -> delaySyncs(Duration.ZERO, FOREVER, amount);
+      case SLOW_WAL -> delaySyncs(amount, setting.sync(), Fault.SLOW_PERIOD);
+      case SLOW_DATABASE -> delaySyncs(setting.sync(), amount, Fault.SLOW_PERIOD);
+      case HUNG_WAL -> delaySyncs(FOREVER, setting.sync(), amount);
+      case HUNG_DATABASE -> delaySyncs(setting.sync(), FOREVER, amount);
       case DISTANCE -> delayLinks(amount);
       case PAUSE -> hit(Node::pause, amount, Node::resume);
       case STOP -> restart(ProcessHandle::destroy, amount, leastDowntime);
@@ -119,7 +170,7 @@ final class FaultyCluster implements AutoCloseable {
   private void delaySyncs(Duration wal, Duration database, Duration duration) {
     scenario.members().forEach(member -> disks.get(member).delay(wal, database));
     Await.pause(duration.toNanos());
-    disks.forEach(disk -> disk.delay(Duration.ZERO, Duration.ZERO));
+    resetDisks();
   }
 
   private void delayLinks(Duration rtt) {
@@ -134,6 +185,10 @@ final class FaultyCluster implements AutoCloseable {
     targets().forEach(node -> signal.accept(node.process().toHandle()));
     Await.until("the members exit", () -> targets().stream().allMatch(Node::hasEnded));
     long exitNanos = System.nanoTime();
+    IdleLease idle = lease;
+    if (idle != null) {
+      leaseTime = CompletableFuture.supplyAsync(() -> idle.timeLeft(node(1)), Thread.ofPlatform().daemon()::start);
+    }
     Await.pause(pause.toNanos());
     Await.pause(exitNanos + leastDowntime.join().toNanos() - System.nanoTime());
     long startNanos = System.nanoTime();
@@ -165,10 +220,11 @@ final class FaultyCluster implements AutoCloseable {
 
   Map<Activity, Observation> observations() {
     Map<Activity, Observation> observations = new LinkedHashMap<>();
-    for (int i = 0; i < MEMBERS; i++) {
+    for (int i = 0; i < servers().size(); i++) {
+      ChildProcess server = servers().get(i);
       Duration outage = scenario.members().contains(i) ? restart : Duration.ZERO;
       String late = outage.compareTo(RESTART_LIMIT) > 0 ? "its restart took " + outage.toSeconds() + " s" : null;
-      String loss = node(i).hasEnded() ? "exit status " + node(i).process().exitValue() : late;
+      String loss = server.hasEnded() ? "exit status " + server.process().exitValue() : late;
       observations.put(new Activity(null, i, Activity.Kind.PROCESS), new Observation(loss, 0, 0, outage, Map.of()));
     }
     return observations;
@@ -176,6 +232,10 @@ final class FaultyCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    cluster.close();
+    try (cluster) {
+      if (proxy != null) {
+        proxy.close();
+      }
+    }
   }
 }

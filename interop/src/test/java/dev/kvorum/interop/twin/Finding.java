@@ -2,22 +2,34 @@ package dev.kvorum.interop.twin;
 
 import static dev.kvorum.testing.Arguments.word;
 
-/// One way in which an activity has fared worse than on etcd.
+/// One way in which an activity has fared worse on one twin than on the other, in one play.
 ///
-/// @param isAboutMemory whether the activity was refused for memory, and not on etcd
-record Finding(Activity activity, Harm harm, String detail, boolean isAboutMemory) {
+/// @param errorClass empty unless the harm is an error. Two classes of error are two harms
+record Finding(Activity activity, Harm harm, String errorClass, String detail) {
   enum Harm {
     LOST,
     ERROR,
     FEWER_SERVED,
     LATER_RECOVERY,
+    SLOWER,
+    EARLIER_EXPIRY,
     ABOVE_MEMORY
   }
 
-  /// Timing can decide which application loses its lease, watch or lock.
+  Finding(Activity activity, Harm harm, String detail) {
+    this(activity, harm, "", detail);
+  }
+
   boolean repeats(Finding other) {
-    return harm == other.harm
-        && (harm == Harm.LOST ? activity.kind() == other.activity.kind() : activity.equals(other.activity));
+    return resembles(other) && activity.member() == other.activity.member();
+  }
+
+  /// Whether the two are the same harm, except for the member.
+  boolean resembles(Finding other) {
+    return activity.library() == other.activity.library()
+        && activity.kind() == other.activity.kind()
+        && harm == other.harm
+        && errorClass.equals(other.errorClass);
   }
 
   /// Such as `watch lost`.

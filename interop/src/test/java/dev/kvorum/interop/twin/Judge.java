@@ -1,9 +1,11 @@
 package dev.kvorum.interop.twin;
 
+import dev.kvorum.interop.twin.Activity.Kind;
 import dev.kvorum.interop.twin.Finding.Harm;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,20 +16,24 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Compares the observations of two twins. It has no state, and does no I/O.
-final class Judge {
-  /// Two elections of etcd can differ by one timeout, or by two after a split vote. A load has pauses, too.
-  static final Duration OUTAGE_MARGIN = Duration.ofSeconds(3);
+/// Compares the observations of two twins in one play. It does no I/O.
+///
+/// @param outageMargin by how much an outage may be longer
+record Judge(Duration outageMargin) {
+  private static final Duration OUTAGE_MARGIN_MIN = Duration.ofSeconds(3);
 
   /// More requests than this number, and than this share of all, must go unserved only here.
   private static final int UNSERVED_MARGIN = 3;
 
   private static final double UNSERVED_SHARE = 0.2;
 
-  private Judge() {}
+  /// Two elections of etcd can differ by one timeout, or by two after a split vote. A load has pauses, too.
+  Judge(Scenario scenario) {
+    this(Collections.max(List.of(OUTAGE_MARGIN_MIN, scenario.setting().electionTimeout().multipliedBy(3))));
+  }
 
   /// What is worse `here` than on `etcd`. What is better is no finding.
-  static List<Finding> compare(Map<Activity, Observation> etcd, Map<Activity, Observation> here) {
+  List<Finding> compare(Map<Activity, Observation> etcd, Map<Activity, Observation> here) {
     List<Finding> findings = new ArrayList<>();
     here.forEach(
         (activity, own) -> {
@@ -40,9 +46,33 @@ final class Judge {
             // Chance decides which request meets it. That request still counts as unserved, and for the recovery.
             newErrors.remove(Recorder.NOT_CONNECTED);
           }
-          findings.addAll(compare(activity, twin, own, newErrors.values(), outageOf(etcd, activity)));
+          findings.addAll(compare(activity, twin, own, newErrors, outageOf(etcd, activity)));
         });
     return findings;
+  }
+
+  /// What is worse on a twin than on a flawless one.
+  List<Finding> harmsOf(Map<Activity, Observation> twin) {
+    Map<Activity, Observation> flawless = new HashMap<>(twin);
+    flawless.replaceAll((_, own) -> new Observation(null, own.sent(), own.sent(), Duration.ZERO, Map.of()));
+    return Stream.concat(compare(flawless, twin).stream(), moreLosses(flawless, twin).stream()).toList();
+  }
+
+  /// Timing can decide which application loses its lease, watch or lock. So their numbers are compared, too.
+  static List<Finding> moreLosses(Map<Activity, Observation> etcd, Map<Activity, Observation> here) {
+    return Stream.of(Kind.WATCH, Kind.LEASE, Kind.HELD_LOCK, Kind.AWAITED_LOCK)
+        .filter(kind -> losses(here, kind) > losses(etcd, kind))
+        .map(
+            kind ->
+                new Finding(
+                    new Activity(null, Activity.ALL_MEMBERS, kind),
+                    Harm.LOST,
+                    "in %d applications, on etcd in %d".formatted(losses(here, kind), losses(etcd, kind))))
+        .toList();
+  }
+
+  private static long losses(Map<Activity, Observation> twin, Kind kind) {
+    return twin.entrySet().stream().filter(one -> one.getKey().kind() == kind && one.getValue().loss() != null).count();
   }
 
   /// The classes of error that activities of this library and kind have got at any member. If an activity fails on both
@@ -55,7 +85,7 @@ final class Judge {
   private static boolean wasDown(Map<Activity, Observation> twin, Activity activity) {
     return IntStream.range(0, FaultyCluster.MEMBERS)
         .filter(member -> member == activity.member() || activity.member() == Activity.ALL_MEMBERS)
-        .mapToObj(member -> twin.get(new Activity(null, member, Activity.Kind.PROCESS)))
+        .mapToObj(member -> twin.get(new Activity(null, member, Kind.PROCESS)))
         .allMatch(process -> process != null && process.outage().isPositive());
   }
 
@@ -72,42 +102,25 @@ final class Judge {
         .map(Map.Entry::getValue);
   }
 
-  private static List<Finding> compare(
-      Activity activity, Observation etcd, Observation here, Collection<String> newErrors, Duration etcdOutage) {
+  private List<Finding> compare(
+      Activity activity, Observation etcd, Observation here, Map<String, String> newErrors, Duration etcdOutage) {
     if (etcd.loss() != null) {
       return List.of(); // nothing is worse than that
     }
-    boolean isAboutMemory = wasRefusedForMemory(here) && !wasRefusedForMemory(etcd);
     if (here.loss() != null) {
-      return List.of(new Finding(activity, Harm.LOST, here.loss(), isAboutMemory));
+      return List.of(new Finding(activity, Harm.LOST, here.loss()));
     }
-    Map<Harm, String> harms = new TreeMap<>();
-    if (!newErrors.isEmpty()) {
-      harms.put(Harm.ERROR, String.join("; ", newErrors) + ", on etcd " + new TreeSet<>(etcd.errors().keySet()));
-    }
+    List<Finding> findings = new ArrayList<>();
+    String onEtcd = ", on etcd " + new TreeSet<>(etcd.errors().keySet());
+    newErrors.forEach((errorClass, text) -> findings.add(new Finding(activity, Harm.ERROR, errorClass, text + onEtcd)));
     if (here.unserved() - etcd.unserved() > Math.max(UNSERVED_MARGIN, UNSERVED_SHARE * here.sent())) {
-      harms.put(
-          Harm.FEWER_SERVED,
-          "%d of %d, on etcd %d of %d".formatted(here.served(), here.sent(), etcd.served(), etcd.sent()));
+      String detail = "%d of %d, on etcd %d of %d".formatted(here.served(), here.sent(), etcd.served(), etcd.sent());
+      findings.add(new Finding(activity, Harm.FEWER_SERVED, detail));
     }
-    if (here.outage().compareTo(etcdOutage.plus(OUTAGE_MARGIN)) > 0) {
-      harms.put(
-          Harm.LATER_RECOVERY, "%d ms, on etcd %d ms".formatted(here.outage().toMillis(), etcdOutage.toMillis()));
+    if (here.outage().compareTo(etcdOutage.plus(outageMargin)) > 0) {
+      String detail = "%d ms, on etcd %d ms".formatted(here.outage().toMillis(), etcdOutage.toMillis());
+      findings.add(new Finding(activity, Harm.LATER_RECOVERY, detail));
     }
-    return harms.entrySet().stream()
-        .map(harm -> new Finding(activity, harm.getKey(), harm.getValue(), isAboutMemory))
-        .toList();
-  }
-
-  private static boolean wasRefusedForMemory(Observation observation) {
-    return observation.errors().values().stream().anyMatch(text -> text.contains("too many requests"));
-  }
-
-  /// The findings of `earlier` that are in `later`, too. A finding is about memory only if it is so in both.
-  static List<Finding> repeated(List<Finding> earlier, List<Finding> later) {
-    return earlier.stream()
-        .flatMap(first -> later.stream().filter(first::repeats).map(second -> first.isAboutMemory() ? second : first))
-        .distinct()
-        .toList();
+    return findings;
   }
 }

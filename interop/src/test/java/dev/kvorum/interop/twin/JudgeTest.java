@@ -11,6 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class JudgeTest {
+  private static final Judge JUDGE = new Judge(Examples.healthy(Examples.PLAIN, null));
   private static final Activity ACTIVITY = new Activity(Library.ETCD3GW, 1, Kind.WATCH);
   private static final Observation WELL = served(40);
   private static final Observation LOST = new Observation("deaf", 40, 0, Duration.ofMinutes(1), Map.of("A", "A"));
@@ -38,7 +39,7 @@ class JudgeTest {
   }
 
   private static List<Finding> findings(Observation etcd, Observation here) {
-    return Judge.compare(Map.of(ACTIVITY, etcd), Map.of(ACTIVITY, here));
+    return JUDGE.compare(Map.of(ACTIVITY, etcd), Map.of(ACTIVITY, here));
   }
 
   private static List<Harm> harms(Observation etcd, Observation here) {
@@ -60,8 +61,8 @@ class JudgeTest {
     Activity all = new Activity(Library.JETCD, Activity.ALL_MEMBERS, Activity.Kind.WATCH);
     Map<Activity, Observation> etcd = Map.of(one, outage(10_000), all, outage(2_000));
 
-    assertThat(Judge.compare(etcd, Map.of(all, outage(6_000)))).isEmpty();
-    assertThat(Judge.compare(etcd, Map.of(all, outage(14_000)))).hasSize(1);
+    assertThat(JUDGE.compare(etcd, Map.of(all, outage(6_000)))).isEmpty();
+    assertThat(JUDGE.compare(etcd, Map.of(all, outage(14_000)))).hasSize(1);
   }
 
   @Test
@@ -70,8 +71,8 @@ class JudgeTest {
     Activity all = new Activity(Library.JETCD, Activity.ALL_MEMBERS, Kind.LEASE);
     Map<Activity, Observation> etcd = Map.of(one, error("UNAVAILABLE closed"), all, WELL);
 
-    assertThat(Judge.compare(etcd, Map.of(all, error("UNAVAILABLE closed")))).isEmpty();
-    assertThat(Judge.compare(etcd, Map.of(all, error("INTERNAL closed")))).hasSize(1);
+    assertThat(JUDGE.compare(etcd, Map.of(all, error("UNAVAILABLE closed")))).isEmpty();
+    assertThat(JUDGE.compare(etcd, Map.of(all, error("INTERNAL closed")))).hasSize(1);
   }
 
   @Test
@@ -81,10 +82,10 @@ class JudgeTest {
     Map<Activity, Observation> etcd = Map.of(ACTIVITY, WELL, all, WELL, process, outage(100));
     Observation refused = error("Unavailable Connection refused");
 
-    assertThat(Judge.compare(etcd, Map.of(ACTIVITY, refused))).isEmpty();
+    assertThat(JUDGE.compare(etcd, Map.of(ACTIVITY, refused))).isEmpty();
     Observation more = recorded("error Unavailable Connection refused", "error Unavailable no leader").observe(null);
-    assertThat(Judge.compare(etcd, Map.of(ACTIVITY, more))).hasSize(1);
-    assertThat(Judge.compare(etcd, Map.of(all, refused))).hasSize(1);
+    assertThat(JUDGE.compare(etcd, Map.of(ACTIVITY, more))).hasSize(1);
+    assertThat(JUDGE.compare(etcd, Map.of(all, refused))).hasSize(1);
     assertThat(harms(WELL, refused)).containsExactly(Harm.ERROR);
   }
 
@@ -105,8 +106,8 @@ class JudgeTest {
     Activity other = new Activity(Library.ETCD3GW, 2, Kind.WATCH);
     Observation unavailable = error("Unavailable no leader");
     Map<Activity, Observation> here = Map.of(ACTIVITY, unavailable);
-    assertThat(Judge.compare(Map.of(ACTIVITY, error("DeadlineExceeded"), other, unavailable), here)).isEmpty();
-    assertThat(Judge.compare(Map.of(ACTIVITY, WELL, other, unavailable), here)).hasSize(1);
+    assertThat(JUDGE.compare(Map.of(ACTIVITY, error("DeadlineExceeded"), other, unavailable), here)).isEmpty();
+    assertThat(JUDGE.compare(Map.of(ACTIVITY, WELL, other, unavailable), here)).hasSize(1);
   }
 
   @Test
@@ -128,31 +129,43 @@ class JudgeTest {
   }
 
   @Test
-  void aRefusalForMemoryIsToldApart() {
-    List<Finding> refused = findings(WELL, error("ResourceExhausted etcdserver: too many requests"));
-    List<Finding> failed = findings(WELL, error("Unavailable no leader"));
-    assertThat(Judge.repeated(refused, refused)).map(Finding::isAboutMemory).containsExactly(true);
-    assertThat(Judge.repeated(refused, failed)).map(Finding::isAboutMemory).containsExactly(false);
-    assertThat(Judge.repeated(failed, refused)).map(Finding::isAboutMemory).containsExactly(false);
+  void theMarginOfAnOutageGrowsWithTheElectionTimeout() {
+    Setting distant = new Setting(Route.DIRECT, 0, 512, Duration.ZERO, Duration.ofMillis(2_500));
+    assertThat(new Judge(Examples.healthy(distant, null)).outageMargin()).hasMillis(7_500);
   }
 
   @Test
-  void aFindingWithoutALossRepeatsOnlyWithTheSameHarmToTheSameActivity() {
-    List<Finding> slow = findings(WELL, served(3));
-    Activity other = new Activity(Library.ETCD3GW, 2, Kind.WATCH);
-    assertThat(Judge.repeated(slow, findings(WELL, served(9)))).isEqualTo(slow);
-    assertThat(Judge.repeated(slow, findings(WELL, LOST))).isEmpty();
-    assertThat(Judge.repeated(slow, Judge.compare(Map.of(other, WELL), Map.of(other, served(3))))).isEmpty();
+  void eachClassOfErrorIsAFindingOfItsOwn() {
+    Observation two = recorded("error Unavailable no leader", "error ResourceExhausted busy").observe(null);
+    assertThat(findings(WELL, two)).map(Finding::errorClass).containsExactly("ResourceExhausted", "Unavailable");
   }
 
   @Test
-  void aLossRepeatsInAnyApplication() {
-    Finding first = new Finding(new Activity(Library.ETCD3GW, 1, Kind.LEASE), Harm.LOST, "", false);
-    Finding lease = new Finding(new Activity(Library.JETCD, 2, Kind.LEASE), Harm.LOST, "", false);
-    Finding watch = new Finding(new Activity(Library.ETCD3GW, 1, Kind.WATCH), Harm.LOST, "", false);
-    assertThat(Judge.repeated(List.of(first), List.of(lease))).containsExactly(first);
-    assertThat(Judge.repeated(List.of(first), List.of(first, lease))).containsExactly(first);
-    assertThat(Judge.repeated(List.of(first), List.of(watch))).isEmpty();
+  void lossesAreCountedOverAllApplications() {
+    Activity other = new Activity(Library.JETCD, 2, Kind.WATCH);
+    Map<Activity, Observation> etcd = Map.of(ACTIVITY, LOST, other, WELL);
+    assertThat(Judge.moreLosses(etcd, Map.of(ACTIVITY, WELL, other, LOST))).isEmpty();
+    assertThat(Judge.moreLosses(etcd, Map.of(ACTIVITY, LOST, other, LOST)))
+        .map(Finding::toString)
+        .containsExactly("all watch lost: in 2 applications, on etcd in 1");
+  }
+
+  @Test
+  void theHarmsOfOneTwinAreItsLossesErrorsAndOutages() {
+    assertThat(JUDGE.harmsOf(Map.of(ACTIVITY, WELL))).isEmpty();
+    assertThat(JUDGE.harmsOf(Map.of(ACTIVITY, LOST))).map(Finding::harm).containsOnly(Harm.LOST);
+    assertThat(JUDGE.harmsOf(Map.of(ACTIVITY, error("Internal")))).map(Finding::harm).containsExactly(Harm.ERROR);
+    assertThat(JUDGE.harmsOf(Map.of(ACTIVITY, outage(9_000)))).map(Finding::harm).containsExactly(Harm.LATER_RECOVERY);
+  }
+
+  @Test
+  void aTimedRequestWithoutSuccessTakesForever() {
+    Recorder recorder = recorded("ok untimed");
+    recorder.time(true);
+    recorder.expect().accept("ok", "");
+    recorder.expect().accept("ended", "Unavailable");
+    var _ = recorder.expect();
+    assertThat(recorder.latencies()).hasSize(3).filteredOn(Latencies.NEVER::equals).hasSize(2);
   }
 
   @Test

@@ -10,12 +10,17 @@ import java.util.Map;
 enum Library {
   GO,
   JETCD,
+  ETCD_JAVA,
   PYTHON_ETCD3,
   ETCD3GW,
   NPM_ETCD3;
 
   boolean takesSeveralEndpoints() {
     return this != PYTHON_ETCD3 && this != ETCD3GW;
+  }
+
+  boolean canTake(Route route) {
+    return this != ETCD3GW || route.carriesJson();
   }
 
   /// @param root the repository
@@ -26,6 +31,7 @@ enum Library {
     return switch (this) {
       case GO -> new ProcessDriver(List.of(tools + "/twin"), Map.of(), log);
       case JETCD -> new JetcdDriver();
+      case ETCD_JAVA -> new EtcdJavaDriver();
       case PYTHON_ETCD3, ETCD3GW ->
           new ProcessDriver(
               List.of("python3", root + "/interop/twin/driver.py", word(this)),

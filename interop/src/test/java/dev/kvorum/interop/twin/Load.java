@@ -19,6 +19,13 @@ enum Load {
       }
     }
   },
+  /// Like [#STEADY], but the watches get their first event during the fault.
+  LATE {
+    @Override
+    void send(Application application, int tick) {
+      STEADY.send(application, tick);
+    }
+  },
   BURSTS {
     @Override
     void send(Application application, int tick) {

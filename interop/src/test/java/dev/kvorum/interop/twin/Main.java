@@ -2,6 +2,7 @@ package dev.kvorum.interop.twin;
 
 import static dev.kvorum.testing.Arguments.word;
 
+import dev.kvorum.interop.twin.Frequencies.Count;
 import dev.kvorum.rig.Commands;
 import dev.kvorum.testing.Arguments;
 import java.io.IOException;
@@ -13,12 +14,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
-import java.util.function.Function;
 
 /// What `bin/trial twin` starts. The first arguments are the repository and the directory of `interop/build-etcd`.
 final class Main {
   private final List<Integer> found = new ArrayList<>();
-  private final List<Integer> aboutMemory = new ArrayList<>();
   private final List<Integer> unfinished = new ArrayList<>();
 
   private Main() {}
@@ -29,6 +28,10 @@ final class Main {
 
   private boolean run(Options options) throws IOException {
     System.out.println("seed " + options.scenarios().getFirst().seed());
+    if (options.onlyLists()) {
+      options.scenarios().forEach(System.out::println);
+      return true;
+    }
     Files.createDirectories(options.directory());
     for (Scenario scenario : options.scenarios()) {
       System.out.println(scenario);
@@ -36,15 +39,12 @@ final class Main {
       if (passes(options.trial(), scenario, directory)) {
         Commands.delete(directory);
       } else {
-        System.out.printf(
-            "  again: bin/trial twin%s --seed %d --scenario %d%n",
-            scenario.pressure() == null ? "" : " --pressure all", scenario.seed(), scenario.number());
+        System.out.printf("  again: bin/trial twin --seed %d --scenario %d%n", scenario.seed(), scenario.number());
         System.out.println("  logs and data: " + directory);
       }
     }
     System.out.printf(
-        "%d scenarios; with findings: %s; with refusals for memory: %s; not played to the end: %s%n",
-        options.scenarios().size(), found, aboutMemory, unfinished);
+        "%d scenarios; with findings: %s; not played to the end: %s%n", options.scenarios().size(), found, unfinished);
     return found.isEmpty() && unfinished.isEmpty();
   }
 
@@ -58,13 +58,14 @@ final class Main {
       unfinished.add(scenario.number());
       return false;
     }
-    print(result.accepted(), one -> "accepted as " + word(AcceptedDifference.of(scenario, one).orElseThrow()));
-    print(result.unrepeated(), _ -> "not repeated");
-    print(result.findings(), finding -> finding.isAboutMemory() ? "MEMORY" : "FOUND");
-    if (result.findings().stream().anyMatch(Finding::isAboutMemory)) {
-      aboutMemory.add(scenario.number());
+    Map<Finding, String> labels = new LinkedHashMap<>();
+    for (Finding one : result.accepted()) {
+      labels.put(one, "accepted as " + word(AcceptedDifference.of(scenario, one).orElseThrow()));
     }
-    if (!result.findings().stream().allMatch(Finding::isAboutMemory)) {
+    result.unclear().forEach(count -> labels.put(count.finding(), "unclear " + frequency(count)));
+    result.findings().forEach(count -> labels.put(count.finding(), "FOUND " + frequency(count)));
+    print(labels);
+    if (!result.findings().isEmpty()) {
       found.add(scenario.number());
     }
     long seconds = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
@@ -72,13 +73,15 @@ final class Main {
     return result.findings().isEmpty();
   }
 
-  /// Findings of one sort share a line, which has the detail of the first.
-  private static void print(List<Finding> findings, Function<Finding, String> label) {
+  private static String frequency(Count count) {
+    return "(%d to %d in %d plays)".formatted(count.onlyHere(), count.onlyOnEtcd(), count.plays());
+  }
+
+  /// Findings of one sort and label share a line, which has the detail of the first.
+  private static void print(Map<Finding, String> labels) {
     Map<String, List<Finding>> sorts = new LinkedHashMap<>();
-    for (Finding finding : findings) {
-      String sort = label.apply(finding) + ": " + finding.sort();
-      sorts.computeIfAbsent(sort, _ -> new ArrayList<>()).add(finding);
-    }
+    labels.forEach(
+        (finding, label) -> sorts.computeIfAbsent(label + ": " + finding.sort(), _ -> new ArrayList<>()).add(finding));
     sorts.forEach(
         (sort, same) -> {
           List<String> owners = same.stream().map(finding -> finding.activity().owner()).toList();

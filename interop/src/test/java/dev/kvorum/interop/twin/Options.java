@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -16,33 +15,35 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The command line of `bin/trial twin`.
-record Options(TwinTrial trial, List<Scenario> scenarios, Path directory) {
+record Options(TwinTrial trial, List<Scenario> scenarios, Path directory, boolean onlyLists) {
   static final String USAGE =
       """
       usage: bin/trial twin [options]
 
         --seed N            draws the scenarios
         --scenario N        the number of the first scenario (0)
-        --times N           how many scenarios (60; 30 with --pressure; 1 with --scenario or a selection)
-        --pressure all      draws scenarios with a load that needs much memory
-        --plays N           how many plays of a scenario must have a finding (5)
+        --times N           how many scenarios (105; 1 with --scenario or a selection)
+        --list              prints the scenarios, and plays none
+        --plays N           the most plays of a scenario, up to 10 (10); with 3 or fewer, a finding must be in each
         --server PATH       the server on trial (bin/etcd); "etcd" plays etcd against itself
         --etcd PATH         the server to compare with (that of interop/build-etcd)
         --directory PATH    for data and logs, kept when something is found (build/trial)
 
       These select scenarios, and skip the others:
+        --family %s
+        --route %s
         --fault %s
         --target %s
         --severity %s
         --load %s
-        --pressure %s
       """
           .formatted(
+              words(Family.values()),
+              words(Route.values()),
               words(Fault.values()),
               words(Target.values()),
               words(Severity.values()),
-              words(Load.values()),
-              words(Pressure.Kind.values()));
+              words(Load.values()));
 
   /// A selection that none of this many consecutive scenarios meets is refused.
   private static final int SEARCH_LIMIT = 100_000;
@@ -57,38 +58,35 @@ record Options(TwinTrial trial, List<Scenario> scenarios, Path directory) {
   static Options parse(Arguments arguments) {
     Path root = Path.of(arguments.first("repository"));
     Path tools = Path.of(arguments.first("tools"));
-    boolean hasPressure = arguments.has("--pressure");
-    String kind = arguments.text("--pressure", "all");
     boolean isNarrow =
-        !kind.equals("all")
-            || Stream.of("--scenario", "--fault", "--target", "--severity", "--load").anyMatch(arguments::has);
+        Stream.of("--scenario", "--family", "--route", "--fault", "--target", "--severity", "--load")
+            .anyMatch(arguments::has);
     Predicate<Scenario> isSelected =
-        selection(arguments, "--fault", Fault.values(), Scenario::fault)
+        selection(arguments, "--family", Family.values(), Scenario::family)
+            .and(selection(arguments, "--route", Route.values(), scenario -> scenario.setting().route()))
+            .and(selection(arguments, "--fault", Fault.values(), Scenario::fault))
             .and(selection(arguments, "--target", Target.values(), Scenario::target))
             .and(selection(arguments, "--severity", Severity.values(), Scenario::severity))
             .and(selection(arguments, "--load", Load.values(), Scenario::load));
-    if (!kind.equals("all")) {
-      Pressure.Kind wanted = Arguments.constant("--pressure", kind, List.of(Pressure.Kind.values()));
-      isSelected = isSelected.and(scenario -> Objects.requireNonNull(scenario.pressure()).kind() == wanted);
-    }
     int seed = arguments.number("--seed", new SplittableRandom().nextInt(NUMBER_MAX), 0, NUMBER_MAX);
     List<Scenario> scenarios =
         IntStream.iterate(arguments.number("--scenario", 0, 0, NUMBER_MAX), number -> number + 1)
             .limit(SEARCH_LIMIT)
-            .mapToObj(number -> hasPressure ? PressureScenarios.draw(seed, number) : Scenario.draw(seed, number))
+            .mapToObj(number -> Scenarios.draw(seed, number))
             .filter(isSelected)
-            .limit(arguments.number("--times", isNarrow ? 1 : hasPressure ? 30 : 60, 1, NUMBER_MAX))
+            .limit(arguments.number("--times", isNarrow ? 1 : 5 * Scenarios.ROUND, 1, NUMBER_MAX))
             .toList();
     if (scenarios.isEmpty()) {
       throw new IllegalArgumentException("there is no such scenario");
     }
     Program etcd = program(arguments.path("--etcd", tools.resolve("etcd")));
     String server = arguments.text("--server", root.resolve("bin/etcd").toString());
-    int plays = arguments.number("--plays", TwinTrial.PLAYS, 1, NUMBER_MAX);
+    int plays = arguments.number("--plays", Frequencies.PLAYS_MAX, 1, Frequencies.PLAYS_MAX);
     return new Options(
         new TwinTrial(root, tools, etcd, server.equals("etcd") ? etcd : program(Path.of(server)), plays),
         scenarios,
-        arguments.path("--directory", root.resolve("build/trial")));
+        arguments.path("--directory", root.resolve("build/trial")),
+        arguments.isGiven("--list"));
   }
 
   private static <E extends Enum<E>> Predicate<Scenario> selection(

@@ -5,25 +5,33 @@ import java.util.List;
 
 /// How one twin has fared under [Pressure].
 ///
-/// @param duration from the first watch to the last event
-/// @param peakBytes the anonymous resident memory of each member
+/// @param peakBytes the anonymous resident memory of each member, and then of a `grpc-proxy`
 /// @param unresponsive the members that did not serve afterwards
-record PressureOutcome(
-    Tally requests, Tally watches, Duration duration, List<Long> peakBytes, List<Integer> unresponsive) {
+record PressureOutcome(Tally requests, Tally watches, List<Long> peakBytes, List<Integer> unresponsive) {
 
   /// @param served for watches, those that got all their events
   /// @param abandoned the requests that an impatient client gave up
-  record Tally(int served, int abandoned, int failed, String firstError) {
-    /// Reads `SERVED ABANDONED FAILED [FIRST ERROR]`.
+  /// @param slowest the longest time of a served request
+  record Tally(int served, int abandoned, int failed, Duration slowest, String firstError) {
+    /// Reads `SERVED ABANDONED FAILED MILLISECONDS [FIRST ERROR]`.
     static Tally parse(String text) {
-      String[] words = (text + " ").split(" ", 4);
+      String[] words = (text + " ").split(" ", 5);
       return new Tally(
-          Integer.parseInt(words[0]), Integer.parseInt(words[1]), Integer.parseInt(words[2]), words[3].strip());
+          Integer.parseInt(words[0]),
+          Integer.parseInt(words[1]),
+          Integer.parseInt(words[2]),
+          Duration.ofMillis(Long.parseLong(words[3])),
+          words[4].strip());
+    }
+
+    int all() {
+      return served + abandoned + failed;
     }
 
     @Override
     public String toString() {
-      return "%d of %d served".formatted(served, served + abandoned + failed)
+      return "%d of %d served".formatted(served, all())
+          + (slowest.isZero() ? "" : " within " + slowest.toMillis() + " ms")
           + (abandoned == 0 ? "" : ", " + abandoned + " abandoned")
           + (failed == 0 ? "" : ", " + failed + " failed (" + firstError + ")");
     }
@@ -31,7 +39,7 @@ record PressureOutcome(
 
   @Override
   public String toString() {
-    return "peak %s MiB; %d ms; requests: %s; watches: %s"
-        .formatted(peakBytes.stream().map(bytes -> bytes >> 20).toList(), duration.toMillis(), requests, watches);
+    return "peak %s MiB; requests: %s; watches: %s"
+        .formatted(peakBytes.stream().map(bytes -> bytes >> 20).toList(), requests, watches);
   }
 }

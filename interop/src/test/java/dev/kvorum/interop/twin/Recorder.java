@@ -2,7 +2,7 @@ package dev.kvorum.interop.twin;
 
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -19,7 +19,10 @@ final class Recorder {
 
   private final Consumer<String> log;
   private final Map<String, String> errors = new HashMap<>();
-  private final Set<Long> revisions = new HashSet<>();
+  /// When the event of each revision has come.
+  private final Map<Long, Long> eventNanos = new HashMap<>();
+  /// Of the commands that were sent while the timing was on, by their number.
+  private final Map<Integer, Duration> latencies = new HashMap<>();
   private int sent;
   private int served;
   private int failed;
@@ -36,19 +39,24 @@ final class Recorder {
   /// Counts a command, and takes its replies.
   synchronized Driver.Replies expect() {
     int number = sent++;
-    return (outcome, text) -> record(number, outcome, text);
+    long sentNanos = System.nanoTime();
+    if (isTiming) {
+      latencies.put(number, Latencies.NEVER);
+    }
+    return (outcome, text) -> record(number, sentNanos, outcome, text);
   }
 
-  private synchronized void record(int number, String outcome, String text) {
+  private synchronized void record(int number, long sentNanos, String outcome, String text) {
     log.accept("#" + number + " " + outcome + " " + text);
     switch (outcome) {
       case "ok" -> {
         served++;
+        latencies.replace(number, Duration.ofNanos(System.nanoTime() - sentNanos));
         servedNumberMax = Math.max(servedNumberMax, number);
         endOutage();
       }
       case "event" -> {
-        if (!revisions.add(Long.parseLong(text))) {
+        if (eventNanos.putIfAbsent(Long.parseLong(text), System.nanoTime()) != null) {
           errors.putIfAbsent("RepeatedEvent", "RepeatedEvent of revision " + text);
         }
         endOutage();
@@ -73,8 +81,8 @@ final class Recorder {
     lastSuccessNanos = now;
   }
 
-  /// Outages count only while this is on.
-  synchronized void timeOutages(boolean isOn) {
+  /// Outages and latencies count only while this is on.
+  synchronized void time(boolean isOn) {
     endOutage();
     isTiming = isOn;
   }
@@ -103,7 +111,15 @@ final class Recorder {
   }
 
   synchronized long missingEvents(Set<Long> written) {
-    return written.stream().filter(revision -> !revisions.contains(revision)).count();
+    return written.stream().filter(revision -> !eventNanos.containsKey(revision)).count();
+  }
+
+  synchronized List<Duration> latencies() {
+    return List.copyOf(latencies.values());
+  }
+
+  synchronized Map<Long, Long> eventNanos() {
+    return Map.copyOf(eventNanos);
   }
 
   synchronized Observation observe(@Nullable String loss) {

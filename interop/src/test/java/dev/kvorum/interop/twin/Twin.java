@@ -22,9 +22,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -41,7 +44,9 @@ final class Twin implements AutoCloseable {
   /// last renewal, so that time must be the same on both twins.
   private static final Duration LEASE_AGE = Duration.ofMillis(3_300);
 
-  private static final Duration LEAST_RECOVERY = Duration.ofSeconds(3);
+  /// After a fault, a new leader or an expiry can still do harm.
+  private static final Duration LEAST_RECOVERY = Duration.ofSeconds(2);
+
   private static final Duration LONGEST_RECOVERY = Duration.ofSeconds(20);
 
   private final Scenario scenario;
@@ -68,13 +73,15 @@ final class Twin implements AutoCloseable {
   }
 
   void start(Program program, Path root, Path tools) {
-    cluster.start(program);
     for (Library library : Library.values()) {
-      Driver driver = library.start(root, tools, directory);
-      drivers.add(driver);
+      drivers.add(library.start(root, tools, directory)); // they load while the members elect a leader
+    }
+    cluster.start(program, tools);
+    for (Library library : Library.values()) {
+      Driver driver = drivers.get(library.ordinal());
       List<String> urls = new ArrayList<>();
       for (int member = 0; member < FaultyCluster.MEMBERS; member++) {
-        urls.add(cluster.node(member).clientUrl());
+        urls.add(cluster.url(member, library));
         applications.add(new Application(library, member, urls.getLast(), driver, this::log));
       }
       if (library.takesSeveralEndpoints()) {
@@ -104,7 +111,9 @@ final class Twin implements AutoCloseable {
     List<KeyValue> keys = keys();
     applications.forEach(application -> application.awaitLock(keys));
     Await.until("the waiters have their leases", () -> leases() >= Application.LEASES * applications.size());
-    onAll(application -> application.put(1)); // the waiters queue up meanwhile
+    // The waiters queue up meanwhile.
+    onAll(scenario.load() == Load.LATE ? Application::get : application -> application.put(1));
+    cluster.prepare();
   }
 
   private void onAll(Consumer<Application> step) {
@@ -125,10 +134,14 @@ final class Twin implements AutoCloseable {
       if (scenario.fault() != Fault.NONE) {
         Await.pause(leasedNanos + LEASE_AGE.minus(CALM).toNanos() - System.nanoTime());
       }
-      run(scenario.load(), after(CALM));
-      applications.forEach(application -> application.timeOutages(true));
+      boolean isLate = scenario.load() == Load.LATE;
+      run(isLate ? Load.IDLE : scenario.load(), after(CALM));
+      applications.forEach(application -> application.time(true));
       CompletableFuture<?> fault =
           CompletableFuture.runAsync(() -> inflict(leastDowntime), Thread.ofPlatform().daemon()::start);
+      if (isLate) {
+        run(Load.IDLE, after(Load.TICK.multipliedBy(3)));
+      }
       run(scenario.load(), fault::isDone);
       fault.join();
     } finally {
@@ -160,7 +173,8 @@ final class Twin implements AutoCloseable {
 
   /// A late response to an old request is no recovery: the library can still refuse new ones.
   private void recover() {
-    List<BooleanSupplier> recoveries = new ArrayList<>(List.of(after(LEAST_RECOVERY)));
+    List<BooleanSupplier> recoveries = new ArrayList<>();
+    recoveries.add(after(scenario.fault() == Fault.NONE ? Duration.ZERO : LEAST_RECOVERY));
     for (Application application : applications) {
       for (Kind kind : List.of(Kind.PUT, Kind.GET)) {
         recoveries.add(application.nextSuccess(kind));
@@ -168,7 +182,7 @@ final class Twin implements AutoCloseable {
     }
     BooleanSupplier isLate = after(LONGEST_RECOVERY);
     run(Load.STEADY, () -> isLate.getAsBoolean() || recoveries.stream().allMatch(BooleanSupplier::getAsBoolean));
-    applications.forEach(application -> application.timeOutages(false));
+    applications.forEach(application -> application.time(false));
   }
 
   /// A condition that becomes true after `duration`.
@@ -252,16 +266,32 @@ final class Twin implements AutoCloseable {
         });
   }
 
-  /// After [#play]. Late answers and events can still improve the result.
-  Map<Activity, Observation> observations() {
-    Map<Activity, Observation> observations = cluster.observations();
-    applications.forEach(application -> observations.putAll(application.observations()));
-    return observations;
+  /// After [#play]. Whether nothing is left that a late answer or event could change.
+  boolean isSettled() {
+    return applications.stream().allMatch(Application::isSettled);
   }
 
-  /// After [#play] of a scenario with [Pressure].
-  PressureOutcome pressureOutcome() {
-    return Objects.requireNonNull(crowd).outcome();
+  /// After [#play]. Late answers and events can still improve the result.
+  Outcome outcome() {
+    Map<Activity, Observation> observations = cluster.observations();
+    applications.forEach(application -> observations.putAll(application.observations()));
+    return new Outcome(observations, latencies(), cluster.leaseTime(), crowd == null ? null : crowd.outcome());
+  }
+
+  private Map<Activity, Latencies> latencies() {
+    Map<Long, Long> firstNanos = new HashMap<>();
+    for (Application application : applications) {
+      application.eventNanos().forEach((revision, nanos) -> firstNanos.merge(revision, nanos, Math::min));
+    }
+    Map<Activity, List<Duration>> times = new TreeMap<>(Comparator.comparing(Activity::toString));
+    for (Application application : applications) {
+      application
+          .latencies(firstNanos)
+          .forEach((activity, some) -> times.computeIfAbsent(activity, _ -> new ArrayList<>()).addAll(some));
+    }
+    Map<Activity, Latencies> latencies = new LinkedHashMap<>();
+    times.forEach((activity, all) -> latencies.put(activity, new Latencies(all)));
+    return latencies;
   }
 
   @Override

@@ -1,8 +1,10 @@
 package dev.kvorum.interop.twin;
 
+import dev.kvorum.interop.twin.Frequencies.Count;
 import dev.kvorum.rig.Program;
 import dev.kvorum.rig.RigException;
 import dev.kvorum.testing.Await;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,19 +15,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 
 /// Plays scenarios on etcd and on a server. Both run at the same time, so that a busy machine slows both alike.
 /// Under [Pressure] they take turns, because each needs all processors.
 ///
 /// @param root the repository
 /// @param tools what `interop/build-etcd` has built
-/// @param playsMax a finding counts if each of this many plays has it
+/// @param playsMax see [Frequencies]
 record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsMax) {
-  /// Where chance decides, such as who wins an election, a quarter of the plays have a false finding. Five plays in a
-  /// row have it once in a thousand times.
-  static final int PLAYS = 5;
-
   /// A busy machine can let a short lease expire before the fault. The play then starts again.
   private static final int ATTEMPTS = 3;
 
@@ -35,37 +32,39 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsM
   /// processors from the other twin. With a restart etcd is behind, because it must stay down as long as the server.
   private static final Duration LAG = Duration.ofSeconds(1);
 
-  /// How long the applications on etcd get for their last answers and events.
-  private static final Duration SETTLING = Duration.ofSeconds(2);
+  /// How long the applications get at most for their last answers and events.
+  private static final Duration SETTLING = Duration.ofSeconds(3);
 
   /// How much longer those on the server get for what has arrived on etcd.
   private static final Duration EXTRA_WAIT = Duration.ofSeconds(6);
 
   private static final CompletableFuture<Duration> NO_DOWNTIME = CompletableFuture.completedFuture(Duration.ZERO);
 
-  /// @param findings those that every play had, and that are not accepted
+  /// @param findings the harms that the server has in clearly more plays than etcd
+  /// @param unclear the other harms of the first play that are not accepted
   /// @param accepted those of the first play that an [AcceptedDifference] covers
-  /// @param unrepeated the other findings of the first play
-  record Result(int plays, List<Finding> findings, List<Finding> accepted, List<Finding> unrepeated) {}
+  record Result(int plays, List<Count> findings, List<Count> unclear, List<Finding> accepted) {}
 
-  /// Plays the scenario again as long as a finding repeats.
-  ///
   /// @param directory gets a directory for each play
   Result run(Scenario scenario, Path directory) throws IOException {
-    List<Finding> first = new ArrayList<>(play(scenario, directory.resolve("play1")));
-    List<Finding> accepted =
-        first.stream().filter(found -> AcceptedDifference.of(scenario, found).isPresent()).toList();
-    first.removeAll(accepted);
-    List<Finding> findings = List.copyOf(first);
-    int plays = 1;
-    while (!findings.isEmpty() && plays < playsMax) {
-      findings = Judge.repeated(findings, play(scenario, directory.resolve("play" + ++plays)));
+    Frequencies frequencies = new Frequencies(playsMax);
+    List<Finding> accepted = new ArrayList<>();
+    while (frequencies.needsAnotherPlay()) {
+      Comparison play = play(scenario, directory.resolve("play" + (frequencies.plays() + 1)));
+      List<Finding> worse = new ArrayList<>();
+      for (Finding finding : play.worse()) {
+        if (AcceptedDifference.of(scenario, finding).isEmpty()) {
+          worse.add(finding);
+        } else if (frequencies.plays() == 0) {
+          accepted.add(finding);
+        }
+      }
+      frequencies.add(new Comparison(worse, play.better(), play.onEtcd()));
     }
-    findings.forEach(finding -> first.removeIf(finding::repeats));
-    return new Result(plays, findings, accepted, first);
+    return new Result(frequencies.plays(), frequencies.clear(), frequencies.unclear(), accepted);
   }
 
-  private List<Finding> play(Scenario scenario, Path firstDirectory) throws IOException {
+  private Comparison play(Scenario scenario, Path firstDirectory) throws IOException {
     Duration etcdLag = scenario.fault().restarts() ? LAG : Duration.ZERO;
     Duration serverLag = LAG.minus(etcdLag);
     boolean takesTurns = scenario.pressure() != null;
@@ -87,50 +86,64 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsM
           continue;
         }
         if (takesTurns) {
-          return playInTurn(scenario, reference, subject, directory.resolve("comparison.txt"));
+          playInTurn(scenario, reference, subject);
+        } else {
+          together(() -> reference.play(subject.downtime()), () -> subject.play(NO_DOWNTIME));
+          if (subject.lateness().compareTo(LATENESS_LIMIT) > 0) {
+            System.out.println("  the machine is too busy: the load was " + subject.lateness().toMillis() + " ms late");
+          }
         }
-        together(() -> reference.play(subject.downtime()), () -> subject.play(NO_DOWNTIME));
-        if (subject.lateness().compareTo(LATENESS_LIMIT) > 0) {
-          System.out.println("  the machine is too busy: the load was " + subject.lateness().toMillis() + " ms late");
-        }
-        return compare(reference, subject, directory.resolve("comparison.txt"));
+        return compare(scenario, reference, subject, directory.resolve("comparison.txt"));
       }
     }
   }
 
   /// The server warms up during etcd's turn. With a restart it goes first, because etcd needs its downtime.
-  private static List<Finding> playInTurn(Scenario scenario, Twin reference, Twin subject, Path report)
-      throws IOException {
+  private static void playInTurn(Scenario scenario, Twin reference, Twin subject) {
     for (Twin twin : scenario.fault().restarts() ? List.of(subject, reference) : List.of(reference, subject)) {
       try {
         twin.prepare();
         twin.play(twin.equals(reference) ? subject.downtime() : NO_DOWNTIME);
-      } catch (RigException | Await.Timeout e) {
+      } catch (RigException | StatusRuntimeException | Await.Timeout e) {
         throw new CompletionException(e);
       }
     }
-    PressureOutcome expected = reference.pressureOutcome();
-    PressureOutcome observed = subject.pressureOutcome();
-    PressureJudge judge = new PressureJudge(scenario, expected);
-    System.out.printf("  etcd:   %s%n  server: %s%n  required: %s%n", expected, observed, judge.requirement());
-    return judge.findings(observed, compare(reference, subject, report));
   }
 
   /// @param report gets the findings, and all observations of both twins
-  private static List<Finding> compare(Twin reference, Twin subject, Path report) throws IOException {
-    Await.pause(SETTLING.toNanos());
-    Map<Activity, Observation> expected = reference.observations();
-    BooleanSupplier isLate = Twin.after(EXTRA_WAIT);
-    while (true) {
-      Map<Activity, Observation> observed = subject.observations();
-      List<Finding> findings = Judge.compare(expected, observed);
-      if (isLate.getAsBoolean() || findings.stream().noneMatch(TwinTrial::mayPass)) {
-        Stream<String> pairs =
-            observed.keySet().stream()
-                .map(key -> "%s%n  etcd:   %s%n  server: %s".formatted(key, expected.get(key), observed.get(key)));
-        Files.write(report, Stream.concat(findings.stream().map(Finding::toString), pairs).toList());
-        return findings;
-      }
+  private Comparison compare(Scenario scenario, Twin reference, Twin subject, Path report) throws IOException {
+    waitAtMost(SETTLING, () -> reference.isSettled() && subject.isSettled());
+    Outcome expected = reference.outcome();
+    Judge judge = new Judge(scenario);
+    waitAtMost(
+        EXTRA_WAIT,
+        () ->
+            judge.compare(expected.observations(), subject.outcome().observations()).stream()
+                .noneMatch(TwinTrial::mayPass));
+    Outcome observed = subject.outcome();
+    if (expected.pressure() != null) {
+      String excess = new PressureJudge(scenario, expected.pressure()).fitsEtcd() ? "" : " (it does not fit)";
+      System.out.printf("  etcd:   %s%s%n  server: %s%n", expected.pressure(), excess, observed.pressure());
+    }
+    Comparison comparison = Comparison.of(scenario, expected, observed, !server.equals(etcd));
+    List<String> lines = new ArrayList<>();
+    comparison.worse().forEach(finding -> lines.add("worse: " + finding));
+    comparison.better().forEach(finding -> lines.add("better (the two sides are exchanged): " + finding));
+    lines.addAll(pairs(expected.latencies(), observed.latencies()));
+    lines.addAll(pairs(expected.observations(), observed.observations()));
+    Files.write(report, lines);
+    return comparison;
+  }
+
+  private static List<String> pairs(Map<Activity, ?> expected, Map<Activity, ?> observed) {
+    return observed.keySet().stream()
+        .map(key -> "%s%n  etcd:   %s%n  server: %s".formatted(key, expected.get(key), observed.get(key)))
+        .toList();
+  }
+
+  private static void waitAtMost(Duration limit, BooleanSupplier isDone) {
+    BooleanSupplier isLate = Twin.after(limit);
+    while (!isDone.getAsBoolean() && !isLate.getAsBoolean()) {
       Await.pause(Load.TICK.toNanos());
     }
   }

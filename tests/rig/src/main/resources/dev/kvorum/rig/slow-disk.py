@@ -37,16 +37,19 @@ def install_filter():
 
 def delay_syncs(listener, server, delays):
     """Returns when the process with the descriptor `server` has ended."""
-    waiting = {}
-    while server not in (ready := select.select([listener, server], [], [], 0.02 if waiting else None)[0]):
+    waiting, pause = {}, None
+    while server not in (ready := select.select([listener, server], [], [], pause if waiting else None)[0]):
         if ready:
             with contextlib.suppress(OSError):  # the call was interrupted, or its thread was killed
                 call, thread, file = struct.unpack_from('QI20xQ', fcntl.ioctl(listener, NOTIF_RECV, bytes(NOTIF_BYTES)))
                 waiting[call] = time.monotonic(), '/member/wal' in os.readlink(f'/proc/{thread}/fd/{file}')
         with open(delays) as numbers:
             wal, other = (int(millis) / 1000 for millis in numbers.read().split())
+        pause = 0.02  # the delays can change meanwhile
         for call, (since, is_wal) in list(waiting.items()):
-            if time.monotonic() - since >= (wal if is_wal else other):
+            if (left := since + (wal if is_wal else other) - time.monotonic()) > 0:
+                pause = min(pause, left)
+            else:
                 del waiting[call]
                 with contextlib.suppress(OSError):
                     fcntl.ioctl(listener, NOTIF_SEND, struct.pack('QqiI', call, 0, 0, CONTINUE))

@@ -1,0 +1,140 @@
+package dev.kvorum.interop.twin;
+
+import static dev.kvorum.testing.Arguments.word;
+
+import dev.kvorum.rig.ChildProcess;
+import dev.kvorum.rig.Conditions;
+import dev.kvorum.rig.Node;
+import dev.kvorum.testing.Await;
+import dev.kvorum.testing.Ports;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// The process of a [Route]. It keeps its default buffers and windows, but has no timeout for a quiet stream.
+final class Proxy extends ChildProcess {
+  private final Setting setting;
+  private final Path directory;
+  private final int port = Ports.reserve();
+
+  /// @param directory for its configuration and its log
+  Proxy(Setting setting, Path directory) {
+    super(word(setting.route()), directory.resolve("proxy.log"));
+    this.setting = setting;
+    this.directory = directory;
+  }
+
+  String url() {
+    return "http://" + address();
+  }
+
+  private String address() {
+    return "127.0.0.1:" + port;
+  }
+
+  /// Returns when it listens.
+  ///
+  /// @param tools what `interop/build-etcd` has built
+  void start(List<Node> members, Path tools) {
+    Node member = members.get(setting.member());
+    List<String> command =
+        switch (setting.route()) {
+          case HAPROXY ->
+              haproxy("mode http\nbind %s proto h2\nserver own %s proto h2".formatted(address(), addressOf(member)));
+          case BALANCER -> balancer(member, members);
+          case NGINX -> nginx(member);
+          case GO_PROXY -> List.of(tools + "/twin", "proxy", address(), addressOf(member));
+          case GRPC_PROXY -> grpcProxy(member);
+          case DIRECT -> throw new IllegalStateException("a direct route has no proxy");
+        };
+    long limit = (long) setting.memoryMebibytes() << 20;
+    launch(command, setting.route() == Route.GRPC_PROXY && limit > 0 ? Conditions.memoryVariables(limit) : Map.of());
+    Await.slowly(() -> this + " listens:\n" + logTail(), Await.LONG, () -> hasEnded() || isListening());
+    requireNotEnded();
+  }
+
+  private List<String> grpcProxy(Node member) {
+    return List.of(
+        member.program().executable().toString(),
+        "grpc-proxy",
+        "start",
+        "--listen-addr=" + address(),
+        "--advertise-client-url=" + address(),
+        "--endpoints=" + addressOf(member),
+        "--data-dir=" + directory.resolve("proxy"));
+  }
+
+  private List<String> balancer(Node member, List<Node> members) {
+    List<String> lines = new ArrayList<>(List.of("mode tcp", "bind " + address(), "option httpchk GET /readyz"));
+    lines.addAll(List.of("option redispatch", "default-server check inter 1s fall 2 rise 1"));
+    for (Node node : members) {
+      lines.add("server " + node.name() + " " + addressOf(node) + (node.equals(member) ? "" : " backup"));
+    }
+    return haproxy(String.join("\n", lines));
+  }
+
+  private List<String> haproxy(String lines) {
+    String config =
+        """
+        global
+        maxconn 8000
+        listen etcd
+        timeout connect 5s
+        timeout client 1h
+        timeout server 1h
+        %s
+        """
+            .formatted(lines);
+    return List.of(program("haproxy"), "-db", "-f", write("haproxy.cfg", config));
+  }
+
+  private List<String> nginx(Node member) {
+    String config =
+        """
+        daemon off; master_process off; pid nginx.pid; error_log stderr; events { worker_connections 8000; }
+        http {
+          access_log off; client_max_body_size 0; keepalive_requests 1000000;
+          client_body_timeout 1h; grpc_read_timeout 1h; grpc_send_timeout 1h;
+          client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t; scgi_temp_path t;
+          upstream member { server %s; keepalive 128; }
+          server { listen %s http2; location / { grpc_pass grpc://member; } }
+        }
+        """
+            .formatted(addressOf(member), address());
+    return List.of(program("nginx"), "-e", "stderr", "-p", directory.toString(), "-c", write("nginx.conf", config));
+  }
+
+  private String write(String name, String config) {
+    try {
+      return Files.writeString(directory.resolve(name), config).toString();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static String addressOf(Node member) {
+    return member.clientUrl().substring("http://".length());
+  }
+
+  /// Debian installs the proxies in a directory that is not on every user's path.
+  private static String program(String name) {
+    Path installed = Path.of("/usr/sbin", name);
+    return Files.isExecutable(installed) ? installed.toString() : name;
+  }
+
+  private boolean isListening() throws IOException {
+    try {
+      new Socket(InetAddress.getLoopbackAddress(), port).close();
+      return true;
+    } catch (ConnectException e) {
+      return false;
+    }
+  }
+}
