@@ -18,6 +18,8 @@ const (
 	crowdPrefix = "~crowd/"
 	// Each watch ends with the event of this key.
 	lastKey = crowdPrefix + "last"
+	// An idle watch has one of these ranges. They begin after the stored keys, and end with the last key.
+	idlePrefix, idleRanges = crowdPrefix + "idle/", 1000
 	// How long a patient client waits for an answer, for a new watch, or for the last event.
 	waitLimit = 20 * time.Second
 	// How long impatient clients repeat their requests.
@@ -158,7 +160,7 @@ func (w *crowd) openWatch(ctx context.Context, number int) clientv3.WatchChan {
 	key, options := crowdPrefix, []clientv3.OpOption{clientv3.WithPrefix()}
 	switch w.History {
 	case "none":
-		key = lastKey
+		key, options = fmt.Sprint(idlePrefix, number%idleRanges), []clientv3.OpOption{clientv3.WithRange(lastKey + "\x00")}
 	case "old":
 		options = append(options, clientv3.WithRev(1))
 	}

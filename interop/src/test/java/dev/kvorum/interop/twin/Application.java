@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -89,8 +90,8 @@ final class Application {
     send(Kind.AWAITED_LOCK, "lock " + key(Kind.HELD_LOCK) + " " + LOCK_SECONDS);
   }
 
-  void time(boolean isOn) {
-    List.of(Kind.PUT, Kind.GET, Kind.WATCH).forEach(kind -> recorder(kind).time(isOn));
+  void timeOutages(boolean isOn) {
+    List.of(Kind.PUT, Kind.GET, Kind.WATCH).forEach(kind -> recorder(kind).timeOutages(isOn));
   }
 
   BooleanSupplier nextSuccess(Kind kind) {
@@ -123,16 +124,20 @@ final class Application {
   /// After [#finish]. The keys have no library. A watch that has ended has no latencies, because it counts as lost.
   ///
   /// @param firstNanos when any application has first got each revision
-  Map<Activity, List<Duration>> latencies(Map<Long, Long> firstNanos) {
+  /// @param isTimed selects the requests and events by their start
+  Map<Activity, List<Duration>> latencies(Map<Long, Long> firstNanos, LongPredicate isTimed) {
     Map<Long, Long> ownNanos = eventNanos();
     List<Duration> delays = new ArrayList<>();
     for (long revision : recorder(Kind.WATCH).end() == null ? written : Set.<Long>of()) {
-      Long nanos = ownNanos.get(revision);
-      delays.add(nanos == null ? Latencies.NEVER : Duration.ofNanos(nanos - firstNanos.getOrDefault(revision, nanos)));
+      Long first = firstNanos.get(revision);
+      Long own = ownNanos.get(revision);
+      if (first != null && isTimed.test(first)) {
+        delays.add(own == null ? Latencies.NEVER : Duration.ofNanos(own - first));
+      }
     }
     return Map.of(
-        new Activity(null, member, Kind.PUT), recorder(Kind.PUT).latencies(),
-        new Activity(null, member, Kind.GET), recorder(Kind.GET).latencies(),
+        new Activity(null, member, Kind.PUT), recorder(Kind.PUT).latencies(isTimed),
+        new Activity(null, member, Kind.GET), recorder(Kind.GET).latencies(isTimed),
         new Activity(null, member, Kind.WATCH), delays);
   }
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class ComparisonTest {
   private static final Scenario HEALTHY = Examples.healthy(Examples.PLAIN, null);
+  private static final Scenario CUT = Examples.of(Fault.CUT, Target.LEADER, 0);
   private static final Scenario STOP = Examples.of(Fault.STOP, Target.LEADER, 0);
 
   /// Of 21 puts, `count` take that long, and the others no time.
@@ -55,9 +56,9 @@ class ComparisonTest {
 
   @Test
   void duringAFaultTheMedianCountsAndAnElectionIsAllowed() {
-    assertThat(worse(STOP, puts(0, 0), puts(10, 9_000))).isEmpty();
-    assertThat(worse(STOP, puts(0, 0), puts(21, 1_500))).isEmpty();
-    assertThat(worse(STOP, puts(0, 0), puts(11, 1_501))).hasSize(1);
+    assertThat(worse(CUT, puts(0, 0), puts(10, 9_000))).isEmpty();
+    assertThat(worse(CUT, puts(0, 0), puts(21, 1_500))).isEmpty();
+    assertThat(worse(CUT, puts(0, 0), puts(11, 1_501))).hasSize(1);
   }
 
   @Test

@@ -16,7 +16,7 @@ enum Family {
   SLOW_READERS,
   SLOW_WATCHERS,
   SLOW_UPLOADERS,
-  /// A burst of large writes on disks whose sync takes 50 ms or more.
+  /// A burst of large writes on disks whose sync takes 100 ms or more.
   WRITES_ON_SLOW_DISKS,
   /// A burst of large writes on one connection, through a proxy that has one buffer for that connection.
   PROXIED_WRITES,

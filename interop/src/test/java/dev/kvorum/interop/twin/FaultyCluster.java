@@ -96,7 +96,7 @@ final class FaultyCluster implements AutoCloseable {
 
   /// Where the applications of a library reach a member.
   String url(int member, Library library) {
-    return member == setting.member() && library.canTake(setting.route()) ? routeUrl() : node(member).clientUrl();
+    return member == setting.member() && library.speaksGrpc() ? routeUrl() : node(member).clientUrl();
   }
 
   /// The last step before the load. Until then the disks are fast, which shortens a play.

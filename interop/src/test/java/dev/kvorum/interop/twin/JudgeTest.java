@@ -159,13 +159,12 @@ class JudgeTest {
   }
 
   @Test
-  void aTimedRequestWithoutSuccessTakesForever() {
-    Recorder recorder = recorded("ok untimed");
-    recorder.time(true);
-    recorder.expect().accept("ok", "");
+  void aRequestWithoutSuccessTakesForever() {
+    Recorder recorder = recorded("ok soon");
     recorder.expect().accept("ended", "Unavailable");
     var _ = recorder.expect();
-    assertThat(recorder.latencies()).hasSize(3).filteredOn(Latencies.NEVER::equals).hasSize(2);
+    assertThat(recorder.latencies(_ -> true)).hasSize(3).filteredOn(Latencies.NEVER::equals).hasSize(2);
+    assertThat(recorder.latencies(_ -> false)).isEmpty();
   }
 
   @Test

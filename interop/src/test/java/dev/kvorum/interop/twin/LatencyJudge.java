@@ -12,6 +12,9 @@ import java.util.Objects;
 final class LatencyJudge {
   private static final Duration MARGIN = Duration.ofMillis(500);
 
+  /// With fewer times, a single one would decide.
+  private static final int COUNT_MIN = 4;
+
   private LatencyJudge() {}
 
   static boolean isClearlyLonger(Duration here, Duration etcd, Duration margin) {
@@ -20,6 +23,9 @@ final class LatencyJudge {
 
   /// During a fault, the longest times depend on an election, and [Judge] compares them as the recovery.
   static List<Finding> compare(Scenario scenario, Map<Activity, Latencies> etcd, Map<Activity, Latencies> here) {
+    if (scenario.fault().restarts()) {
+      return List.of(); // the periods cannot be compared: etcd goes on serving for seconds after the signal to stop
+    }
     boolean isHealthy = scenario.fault() == Fault.NONE;
     int percent = isHealthy ? 90 : 50;
     Duration margin = isHealthy ? MARGIN : MARGIN.plus(scenario.setting().electionTimeout());
@@ -27,8 +33,10 @@ final class LatencyJudge {
     here.forEach(
         (activity, latencies) -> {
           Duration own = latencies.percentile(percent);
-          Duration twin = Objects.requireNonNull(etcd.get(activity)).percentile(percent);
-          if (isClearlyLonger(own, twin, margin)) {
+          Latencies expected = Objects.requireNonNull(etcd.get(activity));
+          Duration twin = expected.percentile(percent);
+          boolean hasEnough = Math.min(latencies.all().size(), expected.all().size()) >= COUNT_MIN;
+          if (hasEnough && isClearlyLonger(own, twin, margin)) {
             String time = own.equals(Latencies.NEVER) ? "never" : own.toMillis() + " ms";
             String detail = "%dth percentile %s, on etcd %d ms".formatted(percent, time, twin.toMillis());
             findings.add(new Finding(activity, Harm.SLOWER, detail));

@@ -19,8 +19,9 @@ enum Library {
     return this != PYTHON_ETCD3 && this != ETCD3GW;
   }
 
-  boolean canTake(Route route) {
-    return this != ETCD3GW || route.carriesJson();
+  /// The proxies carry only gRPC.
+  boolean speaksGrpc() {
+    return this != ETCD3GW;
   }
 
   /// @param root the repository

@@ -13,7 +13,7 @@ import java.util.Objects;
 /// alive and within the limit. It does no I/O.
 record PressureJudge(Scenario scenario, PressureOutcome etcd) {
   /// The crowd's slowest request is a single sample, so its margin is wider than that of the applications.
-  private static final Duration TIME_MARGIN = Duration.ofSeconds(2);
+  private static final Duration TIME_MARGIN = Duration.ofSeconds(1);
 
   /// What is wrong whatever etcd does.
   static List<Finding> ofProcesses(Setting setting, PressureOutcome here, boolean mustKeepLimit) {

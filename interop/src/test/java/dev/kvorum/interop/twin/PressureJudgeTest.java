@@ -80,9 +80,9 @@ class PressureJudgeTest {
   }
 
   @Test
-  void aCrowdsTimeCountsBeyondTwiceEtcdsAndTwoSeconds() {
-    assertThat(sorts(WELL, servedWithin(4_000))).isEmpty();
-    assertThat(sorts(WELL, servedWithin(4_001))).containsExactly("crowd-request slower");
+  void aCrowdsTimeCountsBeyondTwiceEtcdsAndASecond() {
+    assertThat(sorts(WELL, servedWithin(3_000))).isEmpty();
+    assertThat(sorts(WELL, servedWithin(3_001))).containsExactly("crowd-request slower");
   }
 
   @Test

@@ -64,18 +64,19 @@ final class Pressures {
         int valueBytes = dice.between(500, 50_000);
         yield slow(SlowUse.READ, keys(dice.between(2_000_000, 5_000_000), valueBytes), valueBytes);
       }
-      case SLOW_WATCHERS -> slow(SlowUse.WATCH, 1, dice.between(100_000, 500_000));
+      case SLOW_WATCHERS -> slow(SlowUse.WATCH, 1, dice.between(200_000, 600_000));
       case SLOW_UPLOADERS -> slow(SlowUse.UPLOAD, 10, dice.between(300_000, 1_400_000));
       case WRITES_ON_SLOW_DISKS -> largeWrites(connections, dice.between(70, 120));
-      case PROXIED_WRITES -> largeWrites(1, dice.between(12, 40));
+      case PROXIED_WRITES -> largeWrites(1, dice.between(16, 32));
       case PROXIED_ANSWERS -> {
         int valueBytes = dice.between(2_000, 100_000);
-        int keys = keys(dice.between(5_000_000, 15_000_000), valueBytes);
-        int count = dice.between(8, 20);
+        int count = dice.between(5, 12);
+        // etcd's proxy takes about three times the size of the answers.
+        int keys = keys(0.25 * setting.memoryMebibytes() * (1 << 20) / count, valueBytes);
         yield pressure(count, keys, valueBytes, patient(dice.inTurn(LISTS), count), IDLE_WATCHES);
       }
       case PROXIED_WATCHES -> {
-        int count = setting.memoryMebibytes() * dice.between(30, 50);
+        int count = dice.between(16_000, COUNT_MAX);
         Watches watches = new Watches(count, History.NONE, List.of(WatchOption.FROM_REVISION));
         yield pressure(dice.between(8, 32), 10, 100, patient(Request.TXN, 100), watches);
       }

@@ -46,8 +46,7 @@ final class Proxy extends ChildProcess {
     Node member = members.get(setting.member());
     List<String> command =
         switch (setting.route()) {
-          case HAPROXY ->
-              haproxy("mode http\nbind %s proto h2\nserver own %s proto h2".formatted(address(), addressOf(member)));
+          case HAPROXY -> haproxy("server own " + addressOf(member));
           case BALANCER -> balancer(member, members);
           case NGINX -> nginx(member);
           case GO_PROXY -> List.of(tools + "/twin", "proxy", address(), addressOf(member));
@@ -72,8 +71,9 @@ final class Proxy extends ChildProcess {
   }
 
   private List<String> balancer(Node member, List<Node> members) {
-    List<String> lines = new ArrayList<>(List.of("mode tcp", "bind " + address(), "option httpchk GET /readyz"));
-    lines.addAll(List.of("option redispatch", "default-server check inter 1s fall 2 rise 1"));
+    List<String> lines = new ArrayList<>(List.of("option redispatch", "option httpchk"));
+    lines.addAll(List.of("http-check connect proto h1", "http-check send meth GET uri /readyz"));
+    lines.add("default-server check inter 500ms fall 2 rise 1");
     for (Node node : members) {
       lines.add("server " + node.name() + " " + addressOf(node) + (node.equals(member) ? "" : " backup"));
     }
@@ -86,12 +86,15 @@ final class Proxy extends ChildProcess {
         global
         maxconn 8000
         listen etcd
+        mode http
+        bind %s proto h2
+        default-server proto h2
         timeout connect 5s
         timeout client 1h
         timeout server 1h
         %s
         """
-            .formatted(lines);
+            .formatted(address(), lines);
     return List.of(program("haproxy"), "-db", "-f", write("haproxy.cfg", config));
   }
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -17,12 +18,18 @@ final class Recorder {
 
   private static final Pattern REFUSED = Pattern.compile("Connection refused|ECONNREFUSED|BrokenCircuitError");
 
+  private record Timing(long sentNanos, Duration latency) {
+    Timing endNow() {
+      return new Timing(sentNanos, Duration.ofNanos(System.nanoTime() - sentNanos));
+    }
+  }
+
   private final Consumer<String> log;
   private final Map<String, String> errors = new HashMap<>();
   /// When the event of each revision has come.
   private final Map<Long, Long> eventNanos = new HashMap<>();
-  /// Of the commands that were sent while the timing was on, by their number.
-  private final Map<Integer, Duration> latencies = new HashMap<>();
+  /// Of each command, by its number.
+  private final Map<Integer, Timing> timings = new HashMap<>();
   private int sent;
   private int served;
   private int failed;
@@ -39,19 +46,16 @@ final class Recorder {
   /// Counts a command, and takes its replies.
   synchronized Driver.Replies expect() {
     int number = sent++;
-    long sentNanos = System.nanoTime();
-    if (isTiming) {
-      latencies.put(number, Latencies.NEVER);
-    }
-    return (outcome, text) -> record(number, sentNanos, outcome, text);
+    timings.put(number, new Timing(System.nanoTime(), Latencies.NEVER));
+    return (outcome, text) -> record(number, outcome, text);
   }
 
-  private synchronized void record(int number, long sentNanos, String outcome, String text) {
+  private synchronized void record(int number, String outcome, String text) {
     log.accept("#" + number + " " + outcome + " " + text);
     switch (outcome) {
       case "ok" -> {
         served++;
-        latencies.replace(number, Duration.ofNanos(System.nanoTime() - sentNanos));
+        timings.computeIfPresent(number, (_, timing) -> timing.endNow());
         servedNumberMax = Math.max(servedNumberMax, number);
         endOutage();
       }
@@ -81,8 +85,8 @@ final class Recorder {
     lastSuccessNanos = now;
   }
 
-  /// Outages and latencies count only while this is on.
-  synchronized void time(boolean isOn) {
+  /// Outages count only while this is on.
+  synchronized void timeOutages(boolean isOn) {
     endOutage();
     isTiming = isOn;
   }
@@ -114,8 +118,9 @@ final class Recorder {
     return written.stream().filter(revision -> !eventNanos.containsKey(revision)).count();
   }
 
-  synchronized List<Duration> latencies() {
-    return List.copyOf(latencies.values());
+  /// @param isTimed selects the commands by the time at which they were sent
+  synchronized List<Duration> latencies(LongPredicate isTimed) {
+    return timings.values().stream().filter(timing -> isTimed.test(timing.sentNanos)).map(Timing::latency).toList();
   }
 
   synchronized Map<Long, Long> eventNanos() {

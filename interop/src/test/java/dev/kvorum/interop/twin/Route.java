@@ -9,16 +9,11 @@ enum Route {
   NGINX,
   /// The `grpc-proxy` of the twin's own server.
   GRPC_PROXY,
-  /// Forwards TCP, as a service of Kubernetes does. While the member is not ready, new connections go to another.
+  /// HAProxy with health checks. While the member is not ready, new streams go to another member.
   BALANCER;
 
   /// Such a proxy allows about 100 streams on a connection.
   boolean isReverseProxy() {
-    return this == HAPROXY || this == GO_PROXY || this == NGINX;
-  }
-
-  /// Whether HTTP/1.1 reaches the JSON gateway.
-  boolean carriesJson() {
-    return this == DIRECT || this == BALANCER;
+    return this != DIRECT && this != GRPC_PROXY;
   }
 }

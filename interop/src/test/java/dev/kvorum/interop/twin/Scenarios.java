@@ -109,8 +109,9 @@ final class Scenarios {
 
   private List<Integer> memoryMebibytes() {
     return switch (family) {
-      // With more memory, two processors cannot open enough watches in time.
-      case PROXIED_WATCHES -> List.of(256, 512);
+      // With more memory, two processors cannot fill a noticeable part of it in time.
+      case PROXIED_WATCHES -> List.of(256);
+      case SLOW_WATCHERS, PROXIED_WRITES, PROXIED_ANSWERS -> List.of(256, 512, 1_024);
       // With less memory, etcd cannot take a burst that needs many syncs.
       case WRITES_ON_SLOW_DISKS -> List.of(1_024, 1_024, 4_096, Setting.NO_LIMIT);
       default -> List.of(256, 512, 1_024, 4_096, Setting.NO_LIMIT);
@@ -119,7 +120,7 @@ final class Scenarios {
 
   private List<Integer> syncMillis() {
     if (family == Family.WRITES_ON_SLOW_DISKS) {
-      return List.of(50, 100, 200);
+      return List.of(100, 200);
     }
     return family.hasPressure() ? List.of(0, 0, 10) : List.of(0, 0, 10, 50);
   }

@@ -59,6 +59,9 @@ final class Twin implements AutoCloseable {
   private long leasedNanos;
   private int ticks;
   private long latenessNanos;
+  /// The period of the [Latencies]. The recovery from a fault is left out, because its length differs between twins.
+  private volatile long timedFromNanos;
+  private long timedUntilNanos;
 
   /// @param directory for the members' data and logs, and for `replies.log` with all that the applications see
   Twin(Scenario scenario, Path directory) throws IOException {
@@ -136,7 +139,7 @@ final class Twin implements AutoCloseable {
       }
       boolean isLate = scenario.load() == Load.LATE;
       run(isLate ? Load.IDLE : scenario.load(), after(CALM));
-      applications.forEach(application -> application.time(true));
+      applications.forEach(application -> application.timeOutages(true));
       CompletableFuture<?> fault =
           CompletableFuture.runAsync(() -> inflict(leastDowntime), Thread.ofPlatform().daemon()::start);
       if (isLate) {
@@ -148,7 +151,11 @@ final class Twin implements AutoCloseable {
       downtime().complete(Duration.ZERO); // the other twin must not wait after a failure
     }
     log("the fault is over");
+    timedUntilNanos = System.nanoTime();
     recover();
+    if (scenario.fault() == Fault.NONE) {
+      timedUntilNanos = System.nanoTime(); // a crowd can be done before the applications have sent anything
+    }
     if (crowd != null) {
       crowd.probeMembers();
     }
@@ -164,6 +171,7 @@ final class Twin implements AutoCloseable {
     }
     Await.pause(Math.floorMod(tickNanos + Load.TICK.toNanos() / 2 - System.nanoTime(), Load.TICK.toNanos()));
     log("the fault begins");
+    timedFromNanos = System.nanoTime();
     if (crowd == null) {
       cluster.inflict(leastDowntime);
     } else {
@@ -182,7 +190,7 @@ final class Twin implements AutoCloseable {
     }
     BooleanSupplier isLate = after(LONGEST_RECOVERY);
     run(Load.STEADY, () -> isLate.getAsBoolean() || recoveries.stream().allMatch(BooleanSupplier::getAsBoolean));
-    applications.forEach(application -> application.time(false));
+    applications.forEach(application -> application.timeOutages(false));
   }
 
   /// A condition that becomes true after `duration`.
@@ -286,7 +294,7 @@ final class Twin implements AutoCloseable {
     Map<Activity, List<Duration>> times = new TreeMap<>(Comparator.comparing(Activity::toString));
     for (Application application : applications) {
       application
-          .latencies(firstNanos)
+          .latencies(firstNanos, nanos -> nanos - timedFromNanos >= 0 && timedUntilNanos - nanos >= 0)
           .forEach((activity, some) -> times.computeIfAbsent(activity, _ -> new ArrayList<>()).addAll(some));
     }
     Map<Activity, Latencies> latencies = new LinkedHashMap<>();
