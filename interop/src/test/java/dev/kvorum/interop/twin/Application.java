@@ -62,13 +62,13 @@ final class Application {
     send(Kind.GET, "get " + key(Kind.LEASE));
   }
 
-  void open() {
+  void watch() {
     send(Kind.WATCH, "watch " + watchedPrefix(library));
-    send(Kind.HELD_LOCK, "lock " + key(Kind.HELD_LOCK) + " " + LOCK_SECONDS);
   }
 
-  void keepLease() {
+  void keepLeaseAndLock() {
     send(Kind.LEASE, "lease " + key(Kind.LEASE) + " " + LEASE_SECONDS);
+    send(Kind.HELD_LOCK, "lock " + key(Kind.HELD_LOCK) + " " + LOCK_SECONDS);
   }
 
   /// Whether all commands before the fault are answered, except the wait for the lock.
@@ -84,10 +84,20 @@ final class Application {
     return recorders.keySet().stream().allMatch(kind -> kind == Kind.AWAITED_LOCK || recorder(kind).hasAllAnswers());
   }
 
-  /// @param keys all keys of the cluster, once the application is open
+  /// @param keys all keys of the cluster, once the application holds its lock
   void awaitLock(List<KeyValue> keys) {
     lockKey = find(keys, key(Kind.HELD_LOCK)).getFirst();
-    send(Kind.AWAITED_LOCK, "lock " + key(Kind.HELD_LOCK) + " " + LOCK_SECONDS);
+    Recorder waiter = recorder(Kind.AWAITED_LOCK);
+    Driver.Replies replies = waiter.expect();
+    driver.send(
+        endpoints,
+        "lock " + key(Kind.HELD_LOCK) + " " + LOCK_SECONDS,
+        (outcome, text) -> {
+          // The wait ends with the lock. The twin that plays first then keeps it for longer.
+          if (waiter.served() == 0) {
+            replies.accept(outcome, text);
+          }
+        });
   }
 
   void timeOutages(boolean isOn) {

@@ -99,12 +99,16 @@ final class FaultyCluster implements AutoCloseable {
     return member == setting.member() && library.speaksGrpc() ? routeUrl() : node(member).clientUrl();
   }
 
-  /// The last step before the load. Until then the disks are fast, which shortens a play.
+  /// The last step before the load. The disks are slow only from here until [#finish], which shortens a play.
   void prepare() {
     if (scenario.fault().restarts() && scenario.target() == Target.LEADER) {
       lease = IdleLease.grant(node(0));
     }
     resetDisks();
+  }
+
+  void finish() {
+    disks.forEach(disk -> disk.delay(Duration.ZERO, Duration.ZERO));
   }
 
   private void resetDisks() {

@@ -7,7 +7,7 @@ import java.util.List;
 ///
 /// It follows the harms of the first play. A harm's *lead* is the number of plays in which the server has it, less
 /// those in which etcd has it. A harm counts with a lead of three in ten plays. If etcd has such a harm too, chance
-/// decides who gets it, and two equal servers often differ by three. That harm needs a lead of five.
+/// decides who gets it, and two equal servers often differ by three. That harm needs a lead of six.
 ///
 /// A harm is dismissed as soon as its lead grows more slowly than that. So a harm that occurs once costs four plays.
 final class Frequencies {
@@ -16,7 +16,7 @@ final class Frequencies {
   private static final int LEAD = 3;
 
   /// A lead of this size also ends the plays early.
-  private static final int LEAD_BY_CHANCE = 5;
+  private static final int LEAD_BY_CHANCE = 6;
 
   /// @param finding as in the first play
   /// @param onlyHere the number of plays in which only the server had it

@@ -56,16 +56,16 @@ class FrequenciesTest {
   }
 
   @Test
-  void aLeadOfFiveEndsThePlays() {
-    assertThat(verdict(10, "sssss")).isEqualTo("found after 5");
-    assertThat(verdict(10, "ss-s-ss")).isEqualTo("found after 7");
+  void aLeadOfSixEndsThePlays() {
+    assertThat(verdict(10, "ssssss")).isEqualTo("found after 6");
+    assertThat(verdict(10, "ss-s-sss")).isEqualTo("found after 8");
   }
 
   @Test
-  void aHarmThatEtcdHasTooNeedsALeadOfFive() {
-    assertThat(verdict(10, "sbsbsbsbs")).isEqualTo("found after 9");
-    assertThat(verdict(10, "sssesss")).isEqualTo("found after 7");
-    assertThat(verdict(10, "ssssbbbbb")).isEqualTo("clean after 9");
+  void aHarmThatEtcdHasTooNeedsALeadOfSix() {
+    assertThat(verdict(10, "sssbsbsbs")).isEqualTo("found after 9");
+    assertThat(verdict(10, "ssssesss")).isEqualTo("found after 8");
+    assertThat(verdict(10, "ssssbbbbb")).isEqualTo("clean after 7");
   }
 
   @Test
@@ -82,7 +82,7 @@ class FrequenciesTest {
             error(Library.GO, 1, "DeadlineExceeded"),
             error(Library.GO, 2, HARM.errorClass()),
             error(Library.JETCD, 1, HARM.errorClass()));
-    assertThat(repeat(new Comparison(List.of(HARM), others, others)).clear()).containsExactly(new Count(HARM, 5, 0, 5));
+    assertThat(repeat(new Comparison(List.of(HARM), others, others)).clear()).containsExactly(new Count(HARM, 6, 0, 6));
   }
 
   @Test
@@ -93,7 +93,7 @@ class FrequenciesTest {
     while (frequencies.needsAnotherPlay()) {
       frequencies.add(play('s'));
     }
-    assertThat(frequencies.clear()).containsExactly(new Count(HARM, 5, 0, 5));
+    assertThat(frequencies.clear()).containsExactly(new Count(HARM, 6, 0, 6));
     assertThat(frequencies.unclear()).containsExactly(new Count(rare, 1, 0, 4));
   }
 
@@ -113,7 +113,7 @@ class FrequenciesTest {
   @Test
   void aHarmThatIsEquallyLikelyOnBothIsRarelyFound() {
     for (double chance : List.of(0.05, 0.1, 0.2, 0.3, 0.5, 0.8)) {
-      assertThat(chanceOfAFinding("", chance, chance)).as("at %s", chance).isLessThan(0.015);
+      assertThat(chanceOfAFinding("", chance, chance)).as("at %s", chance).isLessThan(0.007);
     }
   }
 

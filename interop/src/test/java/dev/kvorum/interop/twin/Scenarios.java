@@ -48,10 +48,9 @@ final class Scenarios {
   }
 
   private Scenario scenario() {
-    List<Severity> severities = List.of(Severity.values());
     return switch (family) {
       case FAULT -> anyFault();
-      case PLANNED_STOP -> scenario(Fault.STOP, Target.LEADER, dice.inTurn(severities));
+      case PLANNED_STOP -> scenario(Fault.STOP, Target.LEADER, dice.inTurn(List.of(Severity.LOW, Severity.MIDDLE)));
       case FAILOVER -> scenario(Fault.CUT, dice.inTurn(List.of(Target.FOLLOWER, Target.LEADER)), Severity.HIGH);
       case BURSTS, LARGE_ANSWERS, WATCHES -> {
         // Half of these faults are kills, after which all clients return at the same moment.

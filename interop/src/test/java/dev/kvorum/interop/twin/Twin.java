@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 final class Twin implements AutoCloseable {
   private static final Duration CALM = Duration.ofSeconds(1);
 
-  /// The age of the kept leases when the fault begins. Whether a lease outlasts a fault depends on the time since its
-  /// last renewal, so that time must be the same on both twins.
+  /// The age of the leases and locks when the fault begins. Whether a lease outlasts a fault depends on the time since
+  /// its last renewal, so that time must be the same on both twins.
   private static final Duration LEASE_AGE = Duration.ofMillis(3_300);
 
   /// After a fault, a new leader or an expiry can still do harm.
@@ -92,7 +92,7 @@ final class Twin implements AutoCloseable {
       }
     }
     onAll(Application::get);
-    onAll(Application::open);
+    onAll(Application::watch);
     Pressure pressure = scenario.pressure();
     if (pressure != null) {
       Driver driver = new ProcessDriver(List.of(tools + "/twin"), Map.of(), directory.resolve("crowd.log"));
@@ -109,7 +109,7 @@ final class Twin implements AutoCloseable {
     if (crowd != null) {
       crowd.store();
     }
-    onAll(Application::keepLease);
+    onAll(Application::keepLeaseAndLock);
     leasedNanos = System.nanoTime();
     List<KeyValue> keys = keys();
     applications.forEach(application -> application.awaitLock(keys));
@@ -156,6 +156,7 @@ final class Twin implements AutoCloseable {
     if (scenario.fault() == Fault.NONE) {
       timedUntilNanos = System.nanoTime(); // a crowd can be done before the applications have sent anything
     }
+    cluster.finish();
     if (crowd != null) {
       crowd.probeMembers();
     }
