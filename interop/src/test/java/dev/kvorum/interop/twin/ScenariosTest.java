@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.kvorum.interop.twin.Scenario.Severity;
-import dev.kvorum.interop.twin.Scenario.Target;
 import dev.kvorum.testing.Arguments;
 import dev.kvorum.testing.Repository;
 import dev.kvorum.testing.SeededTest;
