@@ -5,6 +5,8 @@ import static dev.kvorum.testing.Arguments.word;
 import dev.kvorum.api.mvccpb.KeyValue;
 import dev.kvorum.interop.twin.Activity.Kind;
 import dev.kvorum.rig.RigException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -59,13 +62,13 @@ final class Application {
     send(Kind.GET, "get " + key(Kind.LEASE));
   }
 
-  void open() {
+  void watch() {
     send(Kind.WATCH, "watch " + watchedPrefix(library));
-    send(Kind.HELD_LOCK, "lock " + key(Kind.HELD_LOCK) + " " + LOCK_SECONDS);
   }
 
-  void keepLease() {
+  void keepLeaseAndLock() {
     send(Kind.LEASE, "lease " + key(Kind.LEASE) + " " + LEASE_SECONDS);
+    send(Kind.HELD_LOCK, "lock " + key(Kind.HELD_LOCK) + " " + LOCK_SECONDS);
   }
 
   /// Whether all commands before the fault are answered, except the wait for the lock.
@@ -81,10 +84,20 @@ final class Application {
     return recorders.keySet().stream().allMatch(kind -> kind == Kind.AWAITED_LOCK || recorder(kind).hasAllAnswers());
   }
 
-  /// @param keys all keys of the cluster, once the application is open
+  /// @param keys all keys of the cluster, once the application holds its lock
   void awaitLock(List<KeyValue> keys) {
     lockKey = find(keys, key(Kind.HELD_LOCK)).getFirst();
-    send(Kind.AWAITED_LOCK, "lock " + key(Kind.HELD_LOCK) + " " + LOCK_SECONDS);
+    Recorder waiter = recorder(Kind.AWAITED_LOCK);
+    Driver.Replies replies = waiter.expect();
+    driver.send(
+        endpoints,
+        "lock " + key(Kind.HELD_LOCK) + " " + LOCK_SECONDS,
+        (outcome, text) -> {
+          // The wait ends with the lock. The twin that plays first then keeps it for longer.
+          if (waiter.served() == 0) {
+            replies.accept(outcome, text);
+          }
+        });
   }
 
   void timeOutages(boolean isOn) {
@@ -104,6 +117,38 @@ final class Application {
     holdings.put(Kind.LEASE, observe(Kind.LEASE, find(keys, key(Kind.LEASE)).isEmpty() ? "its key is gone" : null));
     holdings.put(Kind.HELD_LOCK, observe(Kind.HELD_LOCK, keys.contains(lockKey) ? null : "its key is gone"));
     return lockKey.getLease();
+  }
+
+  /// After [#finish]. Whether nothing is left that a late answer or event could change.
+  boolean isSettled() {
+    Recorder watch = recorder(Kind.WATCH);
+    return recorders.values().stream().allMatch(Recorder::hasAllAnswers)
+        && (watch.end() != null || watch.missingEvents(written) == 0);
+  }
+
+  /// When the watch has got each revision.
+  Map<Long, Long> eventNanos() {
+    return recorder(Kind.WATCH).eventNanos();
+  }
+
+  /// After [#finish]. The keys have no library. A watch that has ended has no latencies, because it counts as lost.
+  ///
+  /// @param firstNanos when any application has first got each revision
+  /// @param isTimed selects the requests and events by their start
+  Map<Activity, List<Duration>> latencies(Map<Long, Long> firstNanos, LongPredicate isTimed) {
+    Map<Long, Long> ownNanos = eventNanos();
+    List<Duration> delays = new ArrayList<>();
+    for (long revision : recorder(Kind.WATCH).end() == null ? written : Set.<Long>of()) {
+      Long first = firstNanos.get(revision);
+      Long own = ownNanos.get(revision);
+      if (first != null && isTimed.test(first)) {
+        delays.add(own == null ? Latencies.NEVER : Duration.ofNanos(own - first));
+      }
+    }
+    return Map.of(
+        new Activity(null, member, Kind.PUT), recorder(Kind.PUT).latencies(isTimed),
+        new Activity(null, member, Kind.GET), recorder(Kind.GET).latencies(isTimed),
+        new Activity(null, member, Kind.WATCH), delays);
   }
 
   /// After [#finish]. Late answers and events can still improve the result.

@@ -2,11 +2,12 @@ package dev.kvorum.interop.twin;
 
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +18,18 @@ final class Recorder {
 
   private static final Pattern REFUSED = Pattern.compile("Connection refused|ECONNREFUSED|BrokenCircuitError");
 
+  private record Timing(long sentNanos, Duration latency) {
+    Timing endNow() {
+      return new Timing(sentNanos, Duration.ofNanos(System.nanoTime() - sentNanos));
+    }
+  }
+
   private final Consumer<String> log;
   private final Map<String, String> errors = new HashMap<>();
-  private final Set<Long> revisions = new HashSet<>();
+  /// When the event of each revision has come.
+  private final Map<Long, Long> eventNanos = new HashMap<>();
+  /// Of each command, by its number.
+  private final Map<Integer, Timing> timings = new HashMap<>();
   private int sent;
   private int served;
   private int failed;
@@ -36,6 +46,7 @@ final class Recorder {
   /// Counts a command, and takes its replies.
   synchronized Driver.Replies expect() {
     int number = sent++;
+    timings.put(number, new Timing(System.nanoTime(), Latencies.NEVER));
     return (outcome, text) -> record(number, outcome, text);
   }
 
@@ -44,11 +55,12 @@ final class Recorder {
     switch (outcome) {
       case "ok" -> {
         served++;
+        timings.computeIfPresent(number, (_, timing) -> timing.endNow());
         servedNumberMax = Math.max(servedNumberMax, number);
         endOutage();
       }
       case "event" -> {
-        if (!revisions.add(Long.parseLong(text))) {
+        if (eventNanos.putIfAbsent(Long.parseLong(text), System.nanoTime()) != null) {
           errors.putIfAbsent("RepeatedEvent", "RepeatedEvent of revision " + text);
         }
         endOutage();
@@ -103,7 +115,16 @@ final class Recorder {
   }
 
   synchronized long missingEvents(Set<Long> written) {
-    return written.stream().filter(revision -> !revisions.contains(revision)).count();
+    return written.stream().filter(revision -> !eventNanos.containsKey(revision)).count();
+  }
+
+  /// @param isTimed selects the commands by the time at which they were sent
+  synchronized List<Duration> latencies(LongPredicate isTimed) {
+    return timings.values().stream().filter(timing -> isTimed.test(timing.sentNanos)).map(Timing::latency).toList();
+  }
+
+  synchronized Map<Long, Long> eventNanos() {
+    return Map.copyOf(eventNanos);
   }
 
   synchronized Observation observe(@Nullable String loss) {

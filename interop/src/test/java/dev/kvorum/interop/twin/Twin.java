@@ -22,9 +22,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,11 +40,13 @@ import org.jspecify.annotations.Nullable;
 final class Twin implements AutoCloseable {
   private static final Duration CALM = Duration.ofSeconds(1);
 
-  /// The age of the kept leases when the fault begins. Whether a lease outlasts a fault depends on the time since its
-  /// last renewal, so that time must be the same on both twins.
+  /// The age of the leases and locks when the fault begins. Whether a lease outlasts a fault depends on the time since
+  /// its last renewal, so that time must be the same on both twins.
   private static final Duration LEASE_AGE = Duration.ofMillis(3_300);
 
-  private static final Duration LEAST_RECOVERY = Duration.ofSeconds(3);
+  /// After a fault, a new leader or an expiry can still do harm.
+  private static final Duration LEAST_RECOVERY = Duration.ofSeconds(2);
+
   private static final Duration LONGEST_RECOVERY = Duration.ofSeconds(20);
 
   private final Scenario scenario;
@@ -54,6 +59,9 @@ final class Twin implements AutoCloseable {
   private long leasedNanos;
   private int ticks;
   private long latenessNanos;
+  /// The period of the [Latencies]. The recovery from a fault is left out, because its length differs between twins.
+  private volatile long timedFromNanos;
+  private long timedUntilNanos;
 
   /// @param directory for the members' data and logs, and for `replies.log` with all that the applications see
   Twin(Scenario scenario, Path directory) throws IOException {
@@ -68,13 +76,15 @@ final class Twin implements AutoCloseable {
   }
 
   void start(Program program, Path root, Path tools) {
-    cluster.start(program);
     for (Library library : Library.values()) {
-      Driver driver = library.start(root, tools, directory);
-      drivers.add(driver);
+      drivers.add(library.start(root, tools, directory)); // they load while the members elect a leader
+    }
+    cluster.start(program, tools);
+    for (Library library : Library.values()) {
+      Driver driver = drivers.get(library.ordinal());
       List<String> urls = new ArrayList<>();
       for (int member = 0; member < FaultyCluster.MEMBERS; member++) {
-        urls.add(cluster.node(member).clientUrl());
+        urls.add(cluster.url(member, library));
         applications.add(new Application(library, member, urls.getLast(), driver, this::log));
       }
       if (library.takesSeveralEndpoints()) {
@@ -82,7 +92,7 @@ final class Twin implements AutoCloseable {
       }
     }
     onAll(Application::get);
-    onAll(Application::open);
+    onAll(Application::watch);
     Pressure pressure = scenario.pressure();
     if (pressure != null) {
       Driver driver = new ProcessDriver(List.of(tools + "/twin"), Map.of(), directory.resolve("crowd.log"));
@@ -99,12 +109,14 @@ final class Twin implements AutoCloseable {
     if (crowd != null) {
       crowd.store();
     }
-    onAll(Application::keepLease);
+    onAll(Application::keepLeaseAndLock);
     leasedNanos = System.nanoTime();
     List<KeyValue> keys = keys();
     applications.forEach(application -> application.awaitLock(keys));
     Await.until("the waiters have their leases", () -> leases() >= Application.LEASES * applications.size());
-    onAll(application -> application.put(1)); // the waiters queue up meanwhile
+    // The waiters queue up meanwhile.
+    onAll(scenario.load() == Load.LATE ? Application::get : application -> application.put(1));
+    cluster.prepare();
   }
 
   private void onAll(Consumer<Application> step) {
@@ -125,17 +137,26 @@ final class Twin implements AutoCloseable {
       if (scenario.fault() != Fault.NONE) {
         Await.pause(leasedNanos + LEASE_AGE.minus(CALM).toNanos() - System.nanoTime());
       }
-      run(scenario.load(), after(CALM));
+      boolean isLate = scenario.load() == Load.LATE;
+      run(isLate ? Load.IDLE : scenario.load(), after(CALM));
       applications.forEach(application -> application.timeOutages(true));
       CompletableFuture<?> fault =
           CompletableFuture.runAsync(() -> inflict(leastDowntime), Thread.ofPlatform().daemon()::start);
+      if (isLate) {
+        run(Load.IDLE, after(Load.TICK.multipliedBy(3)));
+      }
       run(scenario.load(), fault::isDone);
       fault.join();
     } finally {
       downtime().complete(Duration.ZERO); // the other twin must not wait after a failure
     }
     log("the fault is over");
+    timedUntilNanos = System.nanoTime();
     recover();
+    if (scenario.fault() == Fault.NONE) {
+      timedUntilNanos = System.nanoTime(); // a crowd can be done before the applications have sent anything
+    }
+    cluster.finish();
     if (crowd != null) {
       crowd.probeMembers();
     }
@@ -151,6 +172,7 @@ final class Twin implements AutoCloseable {
     }
     Await.pause(Math.floorMod(tickNanos + Load.TICK.toNanos() / 2 - System.nanoTime(), Load.TICK.toNanos()));
     log("the fault begins");
+    timedFromNanos = System.nanoTime();
     if (crowd == null) {
       cluster.inflict(leastDowntime);
     } else {
@@ -160,7 +182,8 @@ final class Twin implements AutoCloseable {
 
   /// A late response to an old request is no recovery: the library can still refuse new ones.
   private void recover() {
-    List<BooleanSupplier> recoveries = new ArrayList<>(List.of(after(LEAST_RECOVERY)));
+    List<BooleanSupplier> recoveries = new ArrayList<>();
+    recoveries.add(after(scenario.fault() == Fault.NONE ? Duration.ZERO : LEAST_RECOVERY));
     for (Application application : applications) {
       for (Kind kind : List.of(Kind.PUT, Kind.GET)) {
         recoveries.add(application.nextSuccess(kind));
@@ -252,16 +275,32 @@ final class Twin implements AutoCloseable {
         });
   }
 
-  /// After [#play]. Late answers and events can still improve the result.
-  Map<Activity, Observation> observations() {
-    Map<Activity, Observation> observations = cluster.observations();
-    applications.forEach(application -> observations.putAll(application.observations()));
-    return observations;
+  /// After [#play]. Whether nothing is left that a late answer or event could change.
+  boolean isSettled() {
+    return applications.stream().allMatch(Application::isSettled);
   }
 
-  /// After [#play] of a scenario with [Pressure].
-  PressureOutcome pressureOutcome() {
-    return Objects.requireNonNull(crowd).outcome();
+  /// After [#play]. Late answers and events can still improve the result.
+  Outcome outcome() {
+    Map<Activity, Observation> observations = cluster.observations();
+    applications.forEach(application -> observations.putAll(application.observations()));
+    return new Outcome(observations, latencies(), cluster.leaseTime(), crowd == null ? null : crowd.outcome());
+  }
+
+  private Map<Activity, Latencies> latencies() {
+    Map<Long, Long> firstNanos = new HashMap<>();
+    for (Application application : applications) {
+      application.eventNanos().forEach((revision, nanos) -> firstNanos.merge(revision, nanos, Math::min));
+    }
+    Map<Activity, List<Duration>> times = new TreeMap<>(Comparator.comparing(Activity::toString));
+    for (Application application : applications) {
+      application
+          .latencies(firstNanos, nanos -> nanos - timedFromNanos >= 0 && timedUntilNanos - nanos >= 0)
+          .forEach((activity, some) -> times.computeIfAbsent(activity, _ -> new ArrayList<>()).addAll(some));
+    }
+    Map<Activity, Latencies> latencies = new LinkedHashMap<>();
+    times.forEach((activity, all) -> latencies.put(activity, new Latencies(all)));
+    return latencies;
   }
 
   @Override
