@@ -14,7 +14,6 @@ import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.options.WatchOption;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -24,10 +23,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// jetcd's watches on a member that is cut off. jetcd ends a watch for good on etcd's `no leader`.
+/// jetcd's watches on a member that is cut off. Its headers are those of any program on grpc-java, so it is not sent
+/// away.
 @LongTier
 class JetcdOutageTest {
   private static final ByteSequence KEY = ByteSequence.from("key", StandardCharsets.UTF_8);
+  private static final String SENDS_AWAY = "the member sends clients to other members";
 
   @TempDir Path directory;
 
@@ -49,8 +50,8 @@ class JetcdOutageTest {
       return heard;
     }
 
-    void await(List<Long> written, Duration limit) {
-      Await.until("the watch has " + written, limit, () -> revisions.size() >= written.size());
+    void await(List<Long> written) {
+      Await.until("the watch has " + written, Await.LONG, () -> revisions.size() >= written.size());
       assertThat(revisions).isEqualTo(written);
     }
   }
@@ -60,7 +61,7 @@ class JetcdOutageTest {
   }
 
   @Test
-  void aWatchMovesToAnotherEndpointOrWaitsAtItsOnlyOne() throws Exception {
+  void aWatchWaitsAtItsMemberAndGetsEveryEventWithoutAnError() throws Exception {
     try (Cluster cluster = new Cluster(directory, Conditions.NONE)) {
       cluster.found(Collections.nCopies(3, Program.underTest()), Node::peerRelay);
       Node leader = cluster.leader();
@@ -70,24 +71,20 @@ class JetcdOutageTest {
           Client all = Client.builder().endpoints(urls).build();
           Client one = Client.builder().endpoints(victim.clientUrl()).build()) {
         List<Long> written = new ArrayList<>(List.of(put(writer)));
-        Heard staying = Heard.watch(one, written.getFirst());
-        List<Heard> moving = new ArrayList<>();
+        List<Heard> watches = new ArrayList<>(List.of(Heard.watch(one, written.getFirst())));
         for (int i = 0; i < 6; i++) { // each has a stream of its own, on the members in turn
-          moving.add(Heard.watch(all, written.getFirst()));
+          watches.add(Heard.watch(all, written.getFirst()));
         }
-        staying.await(written, Await.LONG);
-        moving.forEach(heard -> heard.await(written, Await.LONG));
+        watches.forEach(heard -> heard.await(written));
 
         victim.peerRelay().cut();
         written.add(put(writer));
-
-        moving.forEach(heard -> heard.await(written, Duration.ofSeconds(10)));
-        assertThat(moving).anyMatch(heard -> !heard.errors().isEmpty());
+        Await.until("the member sends clients away", Await.LONG, () -> victim.log().contains(SENDS_AWAY));
         victim.peerRelay().reconnect();
         written.add(put(writer));
-        staying.await(written, Await.LONG);
-        moving.forEach(heard -> heard.await(written, Await.LONG));
-        assertThat(staying.errors()).isNotEmpty();
+
+        watches.forEach(heard -> heard.await(written));
+        assertThat(watches).allMatch(heard -> heard.errors().isEmpty());
       }
     }
   }

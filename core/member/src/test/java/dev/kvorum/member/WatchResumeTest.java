@@ -4,7 +4,6 @@ import static dev.kvorum.member.LiveMember.bytes;
 import static dev.kvorum.member.watch.ResumingClient.EXACT;
 import static dev.kvorum.member.watch.ResumingClient.GO;
 import static dev.kvorum.member.watch.ResumingClient.GO_BEFORE_3_6;
-import static dev.kvorum.member.watch.ResumingClient.JETCD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.Encoded;
@@ -111,7 +110,7 @@ class WatchResumeTest {
     assertThat(leaving()).containsExactly(EXACT);
 
     live.put("k", "after");
-    assertThat(told(true)).containsExactly(GO, GO_BEFORE_3_6, JETCD);
+    assertThat(told(true)).containsExactly(GO, GO_BEFORE_3_6);
     assertThat(leaving()).containsExactly(ResumingClient.values());
   }
 
@@ -145,7 +144,7 @@ class WatchResumeTest {
     streams.values().forEach(stream -> stream.session.progress());
     readOneResponse();
 
-    assertThat(leaving()).containsExactly(EXACT, GO, JETCD);
+    assertThat(leaving()).containsExactly(EXACT, GO);
   }
 
   @Test
@@ -155,44 +154,5 @@ class WatchResumeTest {
     watch(on("k"));
 
     assertThat(leaving()).containsExactly(EXACT);
-  }
-
-  @Test
-  void aStreamWithTwoWatchesIsNotOfJetcd() throws Exception {
-    watch(on("a"));
-    watch(on("b"));
-
-    assertThat(leaving()).containsExactly(EXACT, GO, GO_BEFORE_3_6);
-  }
-
-  @Test
-  void aWatchWithAnIdIsNotOfJetcd() throws Exception {
-    watch(on("a").setWatchId(7));
-
-    assertThat(leaving()).containsExactly(EXACT, GO, GO_BEFORE_3_6);
-  }
-
-  @Test
-  void jetcdStaysWhileItWouldSkipTheHistoryThatItHasAskedFor() throws Exception {
-    live.put("k", "1");
-    live.put("k", "2");
-    TestWatch stream = new TestWatch(live);
-    AtomicBoolean leaves = new AtomicBoolean();
-
-    // Both tasks are queued from the watch loop, so no history is delivered between them.
-    CompletableFuture<Object> queued = new CompletableFuture<>();
-    live.member.watches().list(
-        Bytes.EMPTY, 1,
-        result -> {
-          stream.create(on("k").setStartRevision(2));
-          stream.session.prepareResume(JETCD, () -> leaves.set(true));
-          queued.complete(result);
-        });
-    queued.get(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS);
-    awaitWatchLoop();
-
-    assertThat(leaves).isFalse();
-    stream.created();
-    assertThat(stream.next().getEventsCount()).isPositive();
   }
 }

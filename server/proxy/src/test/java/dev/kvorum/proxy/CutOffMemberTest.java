@@ -15,10 +15,13 @@ import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.embed.EmbeddedMember;
 import dev.kvorum.embed.Kvorum;
 import dev.kvorum.server.net.EventLoops;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,9 +79,13 @@ class CutOffMemberTest {
     }
   }
 
-  /// @param agent null for the headers of jetcd
+  /// @param agent null for the plain agent of grpc-java
   private Received watch(int port, @Nullable String agent, String key) throws InterruptedException {
-    ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().userAgent(agent).build();
+    return watch(NettyChannelBuilder.forAddress("127.0.0.1", port).userAgent(agent), key);
+  }
+
+  private Received watch(NettyChannelBuilder builder, String key) throws InterruptedException {
+    ManagedChannel channel = builder.usePlaintext().build();
     channels.add(channel);
     Received received = new Received();
     WatchCreateRequest.Builder create = WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8(key));
@@ -99,16 +106,20 @@ class CutOffMemberTest {
     Received proxied = watch(proxy.address().getPort(), PYTHON, "k");
     victim.client().keys().put("other", "1");
     victim.client().keys().compact(victim.client().keys().put("other", "2").revision(), true);
-    Received known = watch(port, null, "k");
+    Received java = watch(port, null, "k");
+    Metadata promise = new Metadata();
+    promise.put(Metadata.Key.of("kvorum-resumes", Metadata.ASCII_STRING_MARSHALLER), "true");
+    ClientInterceptor promising = MetadataUtils.newAttachHeadersInterceptor(promise);
+    Received known = watch(NettyChannelBuilder.forAddress("127.0.0.1", port).intercept(promising), "k");
 
     victim.cutOff();
     assertThat(known.next()).isEqualTo(SENT_AWAY);
     leader.client().keys().put("k", "during");
     victim.reconnect();
 
-    assertThat(List.of(unknown.next(), proxied.next())).containsOnly("during");
+    assertThat(List.of(unknown.next(), java.next(), proxied.next())).containsOnly("during");
     leader.client().keys().put("k", "after");
-    assertThat(List.of(unknown.next(), proxied.next())).containsOnly("after");
+    assertThat(List.of(unknown.next(), java.next(), proxied.next())).containsOnly("after");
   }
 
   @Test

@@ -30,8 +30,7 @@ public enum Outage {
     return EtcdException.of(GrpcCode.UNAVAILABLE, "etcdserver: " + text);
   }
 
-  /// A member forwards lease renewals without its WAL and however far behind it is. jetcd reports the end of their
-  /// stream as an error of each lease.
+  /// A member forwards lease renewals without its WAL and however far behind it is.
   public boolean stopsRenewals() {
     return this != WAL_STALLED && this != LAGGING;
   }

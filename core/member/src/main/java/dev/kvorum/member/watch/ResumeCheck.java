@@ -42,18 +42,7 @@ final class ResumeCheck {
 
   /// An exact client always leaves. If its next revision is compacted, its watch ends on this member, too.
   boolean allows(WatchSession session) {
-    if (client == ResumingClient.JETCD && !isShapedLikeJetcd(session)) {
-      return false;
-    }
     return client == ResumingClient.EXACT || session.active().stream().allMatch(this::resumesUnnoticed);
-  }
-
-  /// jetcd has the headers of any program on grpc-java. It opens a stream for each watch, and asks for neither an ID
-  /// nor fragments.
-  private static boolean isShapedLikeJetcd(WatchSession session) {
-    List<Watcher> active = session.active();
-    boolean hasOne = session.nextId == 1 && session.watchers.size() == 1 && active.size() == 1;
-    return hasOne && active.getFirst().id == 0 && !active.getFirst().fragment;
   }
 
   private boolean resumesUnnoticed(Watcher watcher) {

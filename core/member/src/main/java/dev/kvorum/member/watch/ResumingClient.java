@@ -12,16 +12,12 @@ public enum ResumingClient {
   GO,
 
   /// Like [#GO], but it may resume *at* the revision of a progress notification, as 3.5.0 does.
-  GO_BEFORE_3_6,
-
-  /// Resumes *at* the revision of the creation, even if the start revision is lower, and *at* the revision of a
-  /// progress notification. The application gets every progress notification. Source: `WatchImpl` of 0.7.7 and 0.8.7.
-  JETCD;
+  GO_BEFORE_3_6;
 
   /// Go's client takes a response with `canceled` for the answer to its own cancel request, and closes the watch's
   /// channel without an error. Source: `run` in `watch.go`.
   public boolean hidesCancelReason() {
-    return this == GO || this == GO_BEFORE_3_6;
+    return this != EXACT;
   }
 
   /// The start revision with which the client creates `watcher` again, once it has read all responses.
@@ -34,16 +30,8 @@ public enum ResumingClient {
       return event + 1;
     }
     if (progress == 0) {
-      return switch (this) {
-        case EXACT -> start == 0 ? created + 1 : start;
-        case GO, GO_BEFORE_3_6 -> start == 0 ? created : start;
-        case JETCD -> Math.max(start, created);
-      };
+      return start != 0 ? start : this == EXACT ? created + 1 : created;
     }
-    return switch (this) {
-      case EXACT, GO -> progress + 1;
-      case GO_BEFORE_3_6 -> progress;
-      case JETCD -> Math.max(event == 0 ? created : event + 1, progress);
-    };
+    return this == GO_BEFORE_3_6 ? progress : progress + 1;
   }
 }

@@ -21,13 +21,7 @@ public enum SendAway {
     return switch (this) {
       case NONE -> null;
       case ALL -> ResumingClient.EXACT;
-      case KNOWN -> {
-        ResumingClient client = recognize(headers);
-        // jetcd always requires a leader for renewals. No known client resumes `Observe`.
-        boolean resumes =
-            method.isRenewal() ? client != ResumingClient.JETCD || headers.requiresLeader() : method.isWatch();
-        yield resumes ? client : null;
-      }
+      case KNOWN -> method.isWatch() || method.isRenewal() ? recognize(headers) : null; // none resumes `Observe`
     };
   }
 
@@ -36,6 +30,9 @@ public enum SendAway {
     return this == ALL || this == KNOWN && recognize(headers) != null;
   }
 
+  /// The client's library, if its headers leave no doubt. The agent of a gRPC library alone says nothing: jetcd and
+  /// IBM's etcd-java both send that of grpc-java, and only jetcd resumes without losing events.
+  ///
   /// HTTP/2 proxies pass these headers on, and the end of the stream back. The JSON gateway has no such headers.
   public static @Nullable ResumingClient recognize(RequestHeaders headers) {
     String promise = headers.metadata(RESUMES_HEADER);
@@ -50,16 +47,13 @@ public enum SendAway {
     if (agent.equals("kvorum")) {
       return ResumingClient.EXACT;
     }
-    if (version == null) {
-      return agent.startsWith("grpc-java-netty/") ? ResumingClient.JETCD : null;
-    }
     // Only clientv3 adds the version to the headers of grpc-go. An application can put its name before the agent.
-    if (!agent.contains("grpc-go/")) {
+    if (version == null || !agent.contains("grpc-go/")) {
       return null;
     }
     return switch (version) {
       case "3.3", "3.4", "3.5" -> ResumingClient.GO_BEFORE_3_6;
-      default -> ResumingClient.GO;
+      default -> version.startsWith("3.") ? ResumingClient.GO : null;
     };
   }
 }

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OutageHandlerTest {
   private static final String OBSERVE = "v3electionpb.Election/Observe";
@@ -86,9 +88,10 @@ class OutageHandlerTest {
     assertThat(backup).isEmpty();
   }
 
-  @Test
-  void anUnknownClientKeepsItsStreamsAndGetsTheErrorsOfEtcdUntilThereIsDamage() {
-    headers = Map.of("user-agent", "grpc-python/1.70.0");
+  @ParameterizedTest
+  @ValueSource(strings = {"grpc-python/1.70.0", "grpc-java-netty/1.59.0", "grpc-go/1.83.2"})
+  void anUnknownClientKeepsItsStreamsAndGetsTheErrorsOfEtcdUntilThereIsDamage(String agent) {
+    headers = Map.of("user-agent", agent);
     List<List<String>> streams = new ArrayList<>(List.of(open(WATCH), open(RENEWALS)));
     Rpc.Handler<String> logins = (_, _, _) -> {};
 

@@ -6,7 +6,6 @@ import dev.kvorum.member.watch.ResumingClient;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,7 +23,9 @@ class SendAwayTest {
           clientv3 with a name        | app/1 grpc-go/1.71.1                 | 3.6 |       | GO
           an old clientv3             | grpc-go/1.38.0                       | 3.5 |       | GO_BEFORE_3_6
           a stub of grpc-go           | grpc-go/1.83.2                       |     |       |
-          jetcd                       | grpc-java-netty/1.60.0               |     |       | JETCD
+          an unknown major version    | grpc-go/1.83.2                       | 4.0 |       |
+          jetcd or etcd-java          | grpc-java-netty/1.60.0               |     |       |
+          grpc-java with a promise    | grpc-java-netty/1.60.0               |     | true  | EXACT
           Kvorum's client             | kvorum                               | 3.7 |       | EXACT
           etcdctl history             | kvorum                               | 3.7 | false |
           a watch that a proxy resumes| kvorum-proxy grpc-java-netty/1.80.0  |     | true  | EXACT
@@ -41,18 +42,11 @@ class SendAwayTest {
     headers.put("user-agent", agent);
     headers.put("client-api-version", version);
     headers.put("kvorum-resumes", promise);
+    headers.put("hasleader", "true");
 
     assertThat(SendAway.KNOWN.clientOf(WATCH, headers::get)).isEqualTo(expected);
+    assertThat(SendAway.KNOWN.clientOf(RENEWALS, headers::get)).isEqualTo(expected);
     assertThat(SendAway.NONE.clientOf(WATCH, headers::get)).isNull();
     assertThat(SendAway.ALL.clientOf(WATCH, headers::get)).isEqualTo(ResumingClient.EXACT);
-  }
-
-  @Test
-  void renewalsThatRequireNoLeaderAreNotOfJetcd() {
-    String agent = "grpc-java-netty/1.60.0";
-
-    assertThat(SendAway.KNOWN.clientOf(RENEWALS, Map.of("user-agent", agent)::get)).isNull();
-    assertThat(SendAway.KNOWN.clientOf(RENEWALS, Map.of("user-agent", agent, "hasleader", "true")::get))
-        .isEqualTo(ResumingClient.JETCD);
   }
 }
