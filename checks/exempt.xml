@@ -41,7 +41,6 @@
   <suppress files="member/.*/SnapshotSending[.]java" checks="LineLength"/>
   <suppress files="member/.*/WatchGuaranteesTest[.]java" checks="CustomImportOrder"/>
   <suppress files="member/.*/WatchGuaranteesTest[.]java" checks="LineLength"/>
-  <suppress files="member/.*/WatchMemoryTest[.]java" checks="LineLength"/>
   <suppress files="node/.*/MetricsSource[.]java" checks="LineLength"/>
   <suppress files="raft/.*/Describe[.]java" checks="ParameterName"/>
   <suppress files="raft/.*/RaftScripts[.]java" checks="LineLength"/>

@@ -1,6 +1,7 @@
 package dev.kvorum.api;
 
 import java.io.InputStream;
+import java.util.Arrays;
 import java.util.Objects;
 
 /// One protobuf message, already encoded: an immutable run of byte array slices.
@@ -57,6 +58,30 @@ public final class Encoded {
       System.arraycopy(arrays[i], offsets[i], target, at, lengths[i]);
       at += lengths[i];
     }
+  }
+
+  /// A part of the bytes; no copy.
+  public Encoded slice(int from, int length) {
+    Objects.checkFromIndexSize(from, length, size);
+    if (length == 0) {
+      return EMPTY;
+    }
+    int first = 0;
+    int skipped = from;
+    while (skipped >= lengths[first]) {
+      skipped -= lengths[first++];
+    }
+    int end = first;
+    int surplus = -skipped - length;
+    while (surplus < 0) {
+      surplus += lengths[end++];
+    }
+    int[] partOffsets = Arrays.copyOfRange(offsets, first, end);
+    int[] partLengths = Arrays.copyOfRange(lengths, first, end);
+    partOffsets[0] += skipped;
+    partLengths[0] -= skipped;
+    partLengths[partLengths.length - 1] -= surplus;
+    return new Encoded(Arrays.copyOfRange(arrays, first, end), partOffsets, partLengths, length);
   }
 
   void appendTo(ProtoWriter out) {

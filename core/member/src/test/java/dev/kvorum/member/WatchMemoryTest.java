@@ -13,32 +13,37 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.MemoryPlan.Part;
+import dev.kvorum.member.request.Protection;
 import dev.kvorum.member.watch.WatchSession;
 import dev.kvorum.state.request.Request;
 import dev.kvorum.testing.Await;
+import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// However many watchers are behind, and over however much, what they hold stays within their share of memory.
+/// However many watchers are behind, and over however much, what they hold stays within the memory of watches, and
+/// delays no other client.
 class WatchMemoryTest {
   private static final long BUDGET_BYTES = 32L << 20;
-  private static final long SHARE_BYTES = BUDGET_BYTES / 4;
-
-  /// What is not large: watchers, and answers to requests.
-  private static final long SLACK_BYTES = 64 * 1024;
-
+  private static final int CHUNK_BYTES = 16 * 1024;
   private static final String LARGE = "x".repeat(500_000);
   private static final int PUTS = 40;
 
   @TempDir Path directory;
   @AutoClose private LiveMember live;
   private MemoryBudget memory;
+  private long bytesMax;
   private long mostBytes;
 
   @BeforeEach
@@ -46,27 +51,49 @@ class WatchMemoryTest {
     MemberConfig config = LiveMember.config(directory).withRequests(requests -> requests.withBytesMax(16 << 20));
     memory = new MemoryBudget(BUDGET_BYTES);
     live = LiveMember.start(config, memory);
+    bytesMax = memory.share(Part.OVERDRAFT);
+  }
+
+  /// Also waits for the earlier tasks of the watch loop.
+  private long queuedBytes() throws Exception {
+    CompletableFuture<Long> bytes = new CompletableFuture<>();
+    live.member.watches().queuedBytes(bytes::complete);
+    long now = bytes.get(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS);
+    mostBytes = Math.max(mostBytes, now);
+    return now;
+  }
+
+  /// Room is made before a response is queued, so the last responses can exceed the limit.
+  private void assertWithinTheLimit(long responseBytes) {
+    assertThat(mostBytes).isLessThan(bytesMax + responseBytes);
   }
 
   /// A stream whose responses are taken when the test says so, and whose events must come in order.
   private final class Stream {
     final WatchSession session = live.member.watches().open(() -> {});
+    final ByteArrayOutputStream chunks = new ByteArrayOutputStream();
     long next;
     int events;
 
     Stream(WatchCreateRequest.Builder request) {
       next = request.getStartRevision();
+      session.sendInChunks(CHUNK_BYTES);
       session.create(request.setKey(bytes("a")).setRangeEnd(bytes("b")).build());
     }
 
-    /// @return whether there was one
+    /// @return whether there was a chunk
     boolean take() throws Exception {
-      mostBytes = Math.max(mostBytes, memory.usedBytes());
-      Encoded encoded = session.poll();
-      if (encoded == null) {
+      Encoded chunk = session.poll();
+      if (chunk == null) {
         return false;
       }
-      WatchResponse response = WatchResponse.parseFrom(encoded.toByteArray());
+      assertThat(chunk.size()).isLessThanOrEqualTo(CHUNK_BYTES);
+      chunks.writeBytes(chunk.toByteArray());
+      if (session.missingBytes() > 0) {
+        return true;
+      }
+      WatchResponse response = WatchResponse.parseFrom(chunks.toByteArray());
+      chunks.reset();
       for (Event event : response.getEventsList()) {
         assertThat(event.getKv().getModRevision()).isBetween(next - 1, next);
         next = event.getKv().getModRevision() + 1;
@@ -87,7 +114,8 @@ class WatchMemoryTest {
     }
   }
 
-  private static boolean takeFromEach(List<Stream> streams) throws Exception {
+  private boolean takeFromEach(List<Stream> streams) throws Exception {
+    queuedBytes();
     boolean tookAny = false;
     for (Stream stream : streams) {
       tookAny |= stream.take();
@@ -103,36 +131,89 @@ class WatchMemoryTest {
     return last;
   }
 
+  /// Streams at different revisions, each of which has read the beginning of a large response.
+  private List<Stream> stalledInTheHistory(int count) throws Exception {
+    List<Stream> streams = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      Stream stream = new Stream(from(2 + i % PUTS).setPrevKv(i % 3 == 0));
+      Await.until("a response has begun", () -> stream.take() && stream.session.missingBytes() > 0);
+      queuedBytes();
+      streams.add(stream);
+    }
+    return streams;
+  }
+
   @Test
-  void aWatcherOfSmallValuesCatchesUpWhileOthersHoldAllTheRoomAndDoNotRead() throws Exception {
-    for (int i = 0; i < PUTS; i++) {
-      put("a");
-      live.put("small", "v");
+  void stalledWatchersDelayNoOtherWatcherAndHoldNothingOfTheRequestBudget() throws Exception {
+    long last = putLarge();
+    stalledInTheHistory(200);
+    assertThat(memory.actions(Protection.WATCH_WAIT)).isPositive();
+    Await.until("the writes have left the budget", () -> memory.usedBytes() == 0);
+    assertThat(memory.hasWaiters()).isFalse();
+
+    Stream fromTheStart = new Stream(from(2));
+    Stream current = new Stream(from(last + 1).setPrevKv(true));
+    readAll(List.of(fromTheStart, current), put("a0") + 1);
+
+    assertThat(List.of(fromTheStart.events, current.events)).containsExactly(PUTS + 1, 1);
+    assertWithinTheLimit(bytesMax / 4 + 2L * LARGE.length());
+  }
+
+  @Test
+  void stalledWatchersGetEveryEventWhenTheyReadAgain() throws Exception {
+    long last = putLarge();
+    List<Stream> streams = stalledInTheHistory(PUTS);
+    assertThat(memory.actions(Protection.WATCH_WAIT)).isPositive();
+
+    readAll(streams, last + 1);
+
+    assertThat(streams.stream().map(stream -> PUTS - stream.events))
+        .containsExactlyElementsOf(IntStream.range(0, PUTS).boxed().toList());
+    assertWithinTheLimit(bytesMax / 4 + 2L * LARGE.length());
+    assertThat(queuedBytes()).isZero();
+  }
+
+  @Test
+  void anEventForManyWatchersCountsOnce() throws Exception {
+    List<Stream> streams = new ArrayList<>();
+    for (int i = 0; i < 1_000; i++) {
+      streams.add(new Stream(from(2).setPrevKv(i % 2 == 0)));
     }
-    for (int i = 0; i < 100; i++) {
-      new Stream(from(2));
-    }
-    Await.until("the room is full", memory::hasWaiters);
-    TestWatch small = new TestWatch(live);
-    small.create(from(2).setKey(bytes("small")));
-    for (int events = 0; events < PUTS; ) {
-      events += small.next().getEventsCount();
-    }
-    assertThat(memory.usedBytes()).isLessThan(SHARE_BYTES + 2 * SLACK_BYTES);
+    put("a");
+    put("a");
+
+    assertThat(queuedBytes()).isLessThan(8L * LARGE.length());
+    assertThat(live.member.watches().pendingEvents()).isEqualTo(2L * streams.size());
+    assertThat(memory.actions(Protection.WATCH_WAIT)).isZero();
   }
 
   /// Other members of the process live on the same budget, and a busy connection may end its streams late.
   @Test
   void aMemberThatStopsGivesBackWhatItsOpenStreamsHold() throws Exception {
     putLarge();
-    Stream stream = new Stream(from(2));
-    Await.until("history is read", () -> memory.usedBytes() > SLACK_BYTES);
+    Stream stream = stalledInTheHistory(1).getFirst();
     live.close();
     assertThat(memory.usedBytes()).isZero();
     assertThat(memory.connectionBytes()).isZero();
-    stream.take();
-    stream.session.close();
-    assertThat(memory.usedBytes()).isZero();
+    assertThat(stream.take()).isFalse();
+  }
+
+  @Test
+  void compactedResponsesThatHaveBegunEndTheirConnectionsOnlyWhenTheyFillTheMemory() throws Exception {
+    AtomicInteger disconnects = new AtomicInteger();
+    long held = 0;
+    for (long revision = 2; disconnects.get() == 0; revision++) {
+      assertThat(held).isLessThan(2 * bytesMax);
+      Stream stream = new Stream(from(revision));
+      stream.session.whenMemoryIsNeeded(disconnects::incrementAndGet);
+      put("a");
+      Await.until("a response has begun", () -> stream.take() && stream.session.missingBytes() > 0);
+      stream.session.cancel(0);
+      live.compact(revision, true);
+      held = queuedBytes();
+    }
+    assertThat(held).isGreaterThan(bytesMax / 4 * 3);
+    assertThat((long) disconnects.get() * LARGE.length()).isLessThan(bytesMax / 2);
   }
 
   private interface Change {
@@ -177,7 +258,7 @@ class WatchMemoryTest {
       streams.add(new Stream(from(2 + i % 4).setPrevKv(i % 3 == 0).setFragment(i % 2 == 0)));
     }
     readAll(streams, last + 1);
-    assertThat(mostBytes).isLessThan(SHARE_BYTES + SLACK_BYTES);
+    assertWithinTheLimit(bytesMax / 4 + 2L * LARGE.length());
   }
 
   @Test
@@ -191,35 +272,19 @@ class WatchMemoryTest {
     }
     long last = putLarge();
     readAll(streams, last + 1);
-    streams.forEach(stream -> stream.session.poll());
-    assertThat(mostBytes).isLessThan(SHARE_BYTES + 4L * LARGE.length() + SLACK_BYTES); // and a put's own
+    assertWithinTheLimit(2L * LARGE.length());
   }
 
   @Test
-  void theyWaitForThoseThatDoNotReadAndGoOnWhenTheseHaveGone() throws Exception {
-    long last = putLarge();
-    List<Stream> idle = new ArrayList<>();
-    for (int i = 0; i < 30; i++) {
-      idle.add(new Stream(from(2)));
-    }
-    Await.until("a shortage of memory", live.member.watches()::isShortOfMemory);
-    Stream reader = new Stream(from(2));
-    assertThat(memory.usedBytes()).isLessThan(SHARE_BYTES + SLACK_BYTES);
-    idle.forEach(stream -> stream.session.close());
-    readAll(List.of(reader), last + 1);
-    assertThat(live.member.watches().isShortOfMemory()).isFalse();
-  }
-
-  @Test
-  void whatIsLargerThanTheShareGoesOutAllTheSame() throws Exception {
-    live.put("a", "x".repeat((int) SHARE_BYTES + 1));
+  void whatIsLargerThanTheMemoryGoesOutAllTheSame() throws Exception {
+    live.put("a", "x".repeat((int) bytesMax + 1));
     long last = live.put("a", "small");
     List<Stream> streams = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       streams.add(new Stream(from(2)));
     }
     readAll(streams, last + 1);
-    assertThat(mostBytes).isLessThan(2 * SHARE_BYTES + SLACK_BYTES);
+    assertWithinTheLimit(bytesMax + LARGE.length());
   }
 
   private void putDistinctKeys() throws Exception {
@@ -229,7 +294,7 @@ class WatchMemoryTest {
   }
 
   @Test
-  void aRevisionThatIsLargerThanTheShareArrivesWithinIt() throws Exception {
+  void aRevisionThatIsLargerThanTheMemoryArrivesWithinIt() throws Exception {
     putDistinctKeys();
     Stream synced = new Stream(from(PUTS + 2).setPrevKv(true));
     Await.until("it is created", synced::take);
@@ -241,9 +306,9 @@ class WatchMemoryTest {
     }
     readAll(streams, last + 1);
     assertThat(streams).allMatch(stream -> stream.events == PUTS + 1);
-    assertThat(mostBytes).isLessThan(SHARE_BYTES + SLACK_BYTES);
+    assertWithinTheLimit(3L * LARGE.length());
     streams.forEach(stream -> stream.session.close());
-    Await.until("all is released", () -> memory.usedBytes() == 0 && memory.connectionBytes() == 0);
+    Await.until("all is released", () -> queuedBytes() == 0 && memory.connectionBytes() == 0);
   }
 
   @Test

@@ -303,29 +303,19 @@ class MemoryCeilingTest {
   }
 
   @Test
-  void watchersThatDoNotReadMakeRoomForThoseThatDo() throws Exception {
-    stop();
-    start("hasty", TimeUnit.SECONDS.toNanos(1));
+  void watchersThatDoNotReadDelayNoOtherAndKeepTheirStreams() throws Exception {
     List<Watch> idle = new ArrayList<>();
-    for (int i = 0; i < 8; i++) {
+    for (int i = 0; i < 24; i++) {
       idle.add(new Watch(channel(), 2));
     }
-    Await.until("the idle watchers hold the memory", () -> server.member().watches().isShortOfMemory());
+    Await.until("events wait for the idle watchers", () -> server.member().watches().pendingEvents() > 0);
     Watch reader = new Watch(channel(), 2);
     reader.call.request(1);
     assertThat(reader.next.get(60, TimeUnit.SECONDS)).isEqualTo(KEYS + 2);
-    int cut = 0;
     for (Watch watch : idle) {
-      watch.call.request(1); // gRPC tells of the end behind what has come before
-      try {
-        assertThat(watch.next.get(60, TimeUnit.SECONDS)).isEqualTo(KEYS + 2);
-      } catch (java.util.concurrent.ExecutionException ended) {
-        assertThat(((StatusRuntimeException) ended.getCause()).getStatus().getCode())
-            .isEqualTo(Status.Code.UNAVAILABLE);
-        cut++;
-      }
+      watch.call.request(1);
+      assertThat(watch.next.get(60, TimeUnit.SECONDS)).isEqualTo(KEYS + 2);
     }
-    assertThat(cut).isPositive();
   }
 
   private static void refused(Runnable call) {

@@ -13,7 +13,7 @@ import java.util.Map;
 /// watch loop, or from the history on a worker.
 ///
 /// The window holds whole revisions, up to a limit of memory. Each watcher's part of the revision `from` is also
-/// measured. If that revision alone exceeds the limit, the rest of it is only measured, for a [LargeResponse].
+/// measured. If that revision alone exceeds the limit, the rest of it is only measured, for [PieceReader].
 final class EventWindow {
   /// The heap that an event takes without its records, and that each of its watchers adds.
   private static final int EVENT_BYTES = 192;
@@ -25,18 +25,27 @@ final class EventWindow {
   /// The events of one watcher.
   static final class Part {
     final List<WatchEvent> held = new ArrayList<>(1);
-    /// The number, the size and the beginning of its events of the revision `from`.
+    /// The number of its events of the revision `from`, and the messages that they make.
+    int events;
+    final List<Measure> messages = new ArrayList<>();
+
+    private void measure(int sub, int eventBytes, long messageBytesMax) {
+      if (events++ == 0 || messages.getLast().bytes + eventBytes > messageBytesMax) {
+        messages.add(new Measure(sub));
+      }
+      messages.getLast().events++;
+      messages.getLast().bytes += eventBytes;
+    }
+  }
+
+  /// The events of one message.
+  static final class Measure {
+    final int firstSub;
     int events;
     long bytes;
-    int largestEventBytes;
-    int firstSub;
 
-    private void measure(int sub, int eventBytes) {
-      if (events++ == 0) {
-        firstSub = sub;
-      }
-      bytes += eventBytes;
-      largestEventBytes = Math.max(largestEventBytes, eventBytes);
+    private Measure(int firstSub) {
+      this.firstSub = firstSub;
     }
   }
 
@@ -47,22 +56,26 @@ final class EventWindow {
   private final IntervalTree<Watcher> watchers;
   private final long from;
   private final long bytesMax;
+  private final int fragmentBytes;
   /// The watchers that want the change that is being added.
   private final List<Watcher> wanting = new ArrayList<>();
   private long heldBytes;
   private long scannedBytes;
   private long scannedRevision;
 
-  /// @param watchers whose cursors must not move while changes are added
-  EventWindow(IntervalTree<Watcher> watchers, long from, long upTo, long bytesMax) {
+  /// @param watchers the part of a watcher is useless if its cursor moves while changes are added
+  /// @param fragmentBytes where the revision `from` is cut for a watcher with `fragment`
+  EventWindow(IntervalTree<Watcher> watchers, long from, long upTo, long bytesMax, int fragmentBytes) {
     this.watchers = watchers;
     this.from = from;
     this.upTo = upTo;
     this.bytesMax = bytesMax;
+    this.fragmentBytes = fragmentBytes;
   }
 
-  void read(KvView view) throws CorruptionException {
+  EventWindow read(KvView view) throws CorruptionException {
     view.forEachChange(new Revision(from, 0), upTo, change -> scan(change, view));
+    return this;
   }
 
   private boolean scan(Event change, KvView view) throws CorruptionException {
@@ -97,7 +110,8 @@ final class EventWindow {
     for (Watcher watcher : wanting) {
       Part part = parts.computeIfAbsent(watcher, first -> new Part());
       if (change.main() == from) {
-        part.measure(change.sub(), event.size(watcher.filter.prevKv()));
+        part.measure(
+            change.sub(), event.size(watcher.filter.prevKv()), watcher.fragment ? fragmentBytes : Long.MAX_VALUE);
       }
       if (!isFull) {
         part.held.add(event);

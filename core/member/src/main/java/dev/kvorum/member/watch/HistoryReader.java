@@ -5,14 +5,15 @@ import dev.kvorum.env.Invariant;
 import dev.kvorum.state.keys.KvView;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Runs one read of the history at a time on a worker. Owned by the watch loop.
 final class HistoryReader {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  interface Read {
-    void from(KvView view) throws CorruptionException;
+  interface Read<T> {
+    T from(KvView view) throws CorruptionException;
   }
 
   private final WatchContext context;
@@ -27,24 +28,21 @@ final class HistoryReader {
     return held != null;
   }
 
-  /// @param bytes charged during the read. The responses that are made of it have their own charge.
   /// @param then runs on the watch loop, while `view` is still open
-  void start(KvView view, long bytes, Read read, Runnable then) {
+  <T> void start(KvView view, Read<T> read, Consumer<T> then) {
     Invariant.check(held == null, "a reader has one read at a time");
     held = view.retain();
-    context.room().take(bytes);
     submit(
         view,
         read,
-        () -> {
-          context.room().give(bytes);
-          then.run();
+        result -> {
+          then.accept(result);
           close();
         });
   }
 
   /// The worker retains the view itself, because the loop can stop during the read.
-  private void submit(KvView view, Read read, Runnable then) {
+  private <T> void submit(KvView view, Read<T> read, Consumer<T> then) {
     view.retain();
     try {
       context.workers().execute(() -> readNow(view, read, then));
@@ -54,10 +52,10 @@ final class HistoryReader {
     }
   }
 
-  private void readNow(KvView view, Read read, Runnable then) {
+  private <T> void readNow(KvView view, Read<T> read, Consumer<T> then) {
     try (view) {
-      read.from(view);
-      context.loop().execute(then);
+      T result = read.from(view);
+      context.loop().execute(() -> then.accept(result));
     } catch (Throwable failure) {
       context.loop().execute(
           () -> {

@@ -1,101 +1,118 @@
 package dev.kvorum.member.watch;
 
 import dev.kvorum.api.Encoded;
-import dev.kvorum.api.EncodedFields;
-import dev.kvorum.api.etcdserverpb.WatchResponse;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The bounded queue of one stream's responses. The watch loop fills it, and the transport empties it with [#poll].
+/// The queue of one stream's responses. The watch loop fills it, and the transport empties it with [#poll].
 ///
-/// A [LargeResponse] arrives in pieces, which nothing may come between. Meanwhile the outbox has no room for events,
-/// and keeps other responses back.
+/// It takes as many responses with events as etcd's queue does, whatever their size. Only [Eviction] limits the bytes.
 final class Outbox {
-  private static final long BYTES_MAX = 8L << 20;
-
-  /// One outbox takes at most this fraction of the shared memory, or one response.
-  private static final int SHARE_PARTS = 8;
-
-  /// A response of this size always fits into an empty outbox, so that other streams' large responses cannot delay it.
-  private static final long SMALL_BYTES = 4 * 1024;
-
-  /// Memory is released in units of this size, because all streams share the counter.
-  private static final long LUMP_BYTES = 16 * 1024;
-
-  /// @param missingBytes of the message that `bytes` is a chunk of
-  /// @param firstRevision of the events; 0 for a response without events
-  private record Entry(Encoded bytes, int missingBytes, long watchId, long firstRevision) {}
-
   private final WatchHub hub;
-  private final WatchBudget room;
+  private final WatchMemory memory;
   private final int responsesMax;
   private final BooleanSupplier isDamaged;
   final Runnable outlet;
-  private final Queue<Entry> entries = new ConcurrentLinkedQueue<>();
+  private final Queue<QueuedResponse> responses = new ConcurrentLinkedQueue<>();
   private final AtomicInteger queued = new AtomicInteger();
-  private final AtomicLong queuedBytes = new AtomicLong();
-  /// Polled, and not released yet.
-  private final AtomicLong polledBytes = new AtomicLong();
+  /// Set while the transport or the watch loop takes something out. Neither waits for the other.
+  private final AtomicBoolean isInUse = new AtomicBoolean();
   /// Set when the watch loop waits for room here. The thread that makes room clears it and wakes the loop.
   private volatile boolean starved;
-  /// The response whose pieces are arriving. [LargeResponses] sets it.
-  volatile @Nullable LargeResponse large;
-  /// Of the entry that was polled last. Owned by the transport.
+  /// Set from an eviction until the client has read what was left.
+  private volatile boolean isEvicted;
+  /// See [WatchSession#sendInChunks]; 0 if chunks consist of whole fields.
+  volatile int chunkBytes;
+  /// See [WatchSession#keepsOldView].
+  volatile boolean keepsOldView;
+  /// Of the message that was polled last. Owned by the transport.
   int missingBytes;
-  /// Set before the stream ends. Only a large response that has begun is still queued then.
+  /// Whether [PieceReader] has a view for it.
+  boolean hasView;
+  /// Set before the stream ends.
   boolean isSealed;
   boolean isClosed;
 
   Outbox(WatchHub hub, WatchContext context, Runnable outlet, BooleanSupplier isDamaged) {
     this.hub = hub;
-    this.room = context.room();
-    this.responsesMax = context.batches().watchResponses();
+    this.memory = context.memory();
+    // Besides its queue, etcd holds the response that it is sending, and the first that has found no room.
+    this.responsesMax = context.batches().watchResponses() + 2;
     this.outlet = outlet;
     this.isDamaged = isDamaged;
   }
 
-  @Nullable Encoded poll() {
-    Entry next = entries.poll();
-    if (next == null || polledBytes.get() >= LUMP_BYTES) {
-      room.give(polledBytes.getAndSet(0));
+  /// @param isLast whether to take all that is in memory of the first response
+  @Nullable Encoded poll(boolean isLast) {
+    if (!isInUse.compareAndSet(false, true)) {
+      return null; // the outlet is called after the eviction
     }
-    if (next == null) {
+    try {
+      return take(isLast || chunkBytes == 0 ? Integer.MAX_VALUE : chunkBytes, !isLast);
+    } finally {
+      isInUse.set(false);
+    }
+  }
+
+  private @Nullable Encoded take(int bytesMax, boolean copies) {
+    QueuedResponse first = responses.peek();
+    if (first == null) {
+      if (isEvicted) {
+        isEvicted = false;
+        hub.wake();
+      }
       return null;
     }
-    int left = queued.decrementAndGet();
-    queuedBytes.addAndGet(-next.bytes().size());
-    polledBytes.addAndGet(next.bytes().size());
-    missingBytes = next.missingBytes();
-    if (starved && left <= responsesMax / 2) {
-      starved = false;
-      hub.wake();
+    QueuedResponse.Chunk chunk = first.take(bytesMax, copies);
+    if (chunk != null && chunk.missingBytes() == 0) {
+      responses.remove();
+      if (queued.decrementAndGet() <= responsesMax / 2 && starved) {
+        starved = false;
+        hub.wake();
+      }
     }
-    return next.bytes();
+    if (first.isStored && first.heldBytes() == 0) {
+      hub.readOn(this);
+    }
+    if (chunk == null) {
+      return null;
+    }
+    missingBytes = chunk.missingBytes();
+    return chunk.bytes();
   }
 
   /// Queues a response without events. It needs no room.
   void add(Encoded response) {
-    LargeResponse ahead = large;
-    if (!isSealed && ahead != null) {
-      ahead.keptBack.add(response);
-    } else if (!isSealed) {
-      queue(response, 0, 0, 0);
+    add(response, false);
+  }
+
+  void addProgress(Encoded response) {
+    add(response, true);
+  }
+
+  private void add(Encoded bytes, boolean isProgress) {
+    if (!isSealed) {
+      QueuedResponse response = new QueuedResponse(memory, null, isProgress);
+      response.hold(bytes, 0, null);
+      queue(response);
     }
   }
 
-  /// Queues events that have found room. The parameters are those of an [Entry].
-  void queue(Encoded bytes, int missing, long watchId, long firstRevision) {
-    if (!dropsResponses()) {
-      room.take(bytes.size());
+  void queue(QueuedResponse response) {
+    if (dropsResponses()) {
+      response.drop();
+    } else {
       queued.incrementAndGet();
-      queuedBytes.addAndGet(bytes.size());
-      entries.add(new Entry(bytes, missing, watchId, firstRevision));
+      responses.add(response);
       hub.signalAfterBatch(this);
     }
   }
@@ -104,73 +121,102 @@ final class Outbox {
     return isClosed || isDamaged.getAsBoolean();
   }
 
-  /// The most bytes of events that can be queued now. After 0, the loop is woken when that may have changed.
-  long fitting() {
-    long bytes = fittingNow();
-    if (bytes > 0) {
-      return bytes;
+  /// Whether it takes events. After false, the loop is woken when that may have changed.
+  ///
+  /// @param onlyIfEmpty whether the client must have read all earlier responses
+  boolean hasRoom(boolean onlyIfEmpty) {
+    if (isSealed || hasView || isEvicted) {
+      return false;
     }
-    starved = true;
-    return fittingNow(); // the transport may have emptied it before the flag was set
-  }
-
-  private long fittingNow() {
-    if (isSealed || large != null) {
-      return 0;
-    }
-    long shared = room.fitting();
-    int waiting = queued.get();
-    if (waiting == 0) {
-      return Math.max(shared, SMALL_BYTES);
-    }
-    boolean isFull =
-        waiting >= responsesMax || queuedBytes.get() >= Math.min(BYTES_MAX, room.shareBytes() / SHARE_PARTS);
-    return isFull || shared < SMALL_BYTES ? 0 : shared;
-  }
-
-  /// Whether it is empty. If not, the loop is woken when that may have changed.
-  boolean isEmptyOrAwaits() {
-    if (queued.get() > 0) {
+    int limit = onlyIfEmpty ? 1 : responsesMax;
+    if (queued.get() >= limit) {
       starved = true;
     }
-    return queued.get() == 0;
+    return queued.get() < limit; // the transport may have emptied it before the flag was set
+  }
+
+  /// Frees the memory of the events. Those of a response that has begun are stored, if the store still has them. The
+  /// later ones are removed, together with the progress notifications that would overtake them.
+  ///
+  /// @return the removed responses, in order; null if it is closed or the transport is polling, so that nothing was done
+  @Nullable List<QueuedResponse> evict(long compactRevision) {
+    if (!isInUse.compareAndSet(false, true)) {
+      return null;
+    }
+    List<QueuedResponse> removed = new ArrayList<>();
+    for (Iterator<QueuedResponse> each = responses.iterator(); each.hasNext(); ) {
+      QueuedResponse response = each.next();
+      EventSpan events = response.events;
+      if (events != null && removed.isEmpty() && (response.hasBegun() || events.followsFragment)) {
+        if (response.isStored || events.outlasts(compactRevision)) {
+          response.store(events);
+          events.pieceBytes = chunkBytes;
+        }
+      } else if (events != null || response.isProgress && !removed.isEmpty()) {
+        each.remove();
+        queued.decrementAndGet();
+        response.drop();
+        removed.add(response);
+      }
+    }
+    isEvicted = true;
+    isInUse.set(false);
+    hub.signalAfterBatch(this);
+    return removed;
+  }
+
+  /// Any thread.
+  @Nullable QueuedResponse first() {
+    return responses.peek();
+  }
+
+  /// The events of the first response that is stored.
+  @Nullable EventSpan firstStored() {
+    for (QueuedResponse response : responses) {
+      if (response.isStored) {
+        return response.events;
+      }
+    }
+    return null;
   }
 
   int size() {
     return queued.get();
   }
 
+  /// What is in memory, including what other outboxes share.
   long bytes() {
-    return queuedBytes.get();
+    return responses.stream().mapToLong(QueuedResponse::heldBytes).sum();
+  }
+
+  /// [#bytes], and the heap that their responses add.
+  long memoryBytes() {
+    return responses.stream().mapToLong(QueuedResponse::memoryBytes).sum();
   }
 
   /// Any thread.
   long pendingEvents() {
-    return entries.stream().mapToLong(one -> EncodedFields.count(one.bytes(), WatchResponse.EVENTS_FIELD_NUMBER)).sum();
+    return responses.stream().mapToLong(one -> one.events == null ? 0 : one.events.count).sum();
   }
 
   /// The revision of the oldest event that the transport has not taken, by watch ID.
   Map<Long, Long> oldestRevisions() {
     Map<Long, Long> oldest = new TreeMap<>();
-    for (Entry each : entries) {
-      if (each.firstRevision() != 0) {
-        oldest.putIfAbsent(each.watchId(), each.firstRevision());
+    for (QueuedResponse each : responses) {
+      if (each.events != null) {
+        oldest.putIfAbsent(each.events.watcher.id, each.events.first.main());
       }
-    }
-    LargeResponse next = large;
-    if (next != null) {
-      oldest.putIfAbsent(next.watcher.id, next.revision);
     }
     return oldest;
   }
 
-  /// Discards all responses, and releases their memory.
+  /// Discards all responses. The transport can be polling only if the member has stopped, and nothing is counted then.
   void close() {
     isClosed = true;
-    long bytes = polledBytes.getAndSet(0);
-    for (Entry left = entries.poll(); left != null; left = entries.poll()) {
-      bytes += left.bytes().size();
+    if (isInUse.compareAndSet(false, true)) {
+      for (QueuedResponse left = responses.poll(); left != null; left = responses.poll()) {
+        left.drop();
+      }
     }
-    room.give(bytes);
   }
 }

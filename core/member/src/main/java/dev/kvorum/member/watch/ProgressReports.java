@@ -20,7 +20,7 @@ final class ProgressReports {
   }
 
   void report(Watcher watcher) {
-    watcher.session.outbox.add(context.responses().progress(watcher.id, watchers.revision()));
+    watcher.session.outbox.addProgress(context.responses().progress(watcher.id, watchers.revision()));
     watcher.progressRevision = watchers.revision();
   }
 
@@ -30,7 +30,7 @@ final class ProgressReports {
     long revision = watchers.revision();
     List<Watcher> active = session.active();
     if (!active.isEmpty() && active.stream().allMatch(watcher -> watcher.isAt(revision))) {
-      session.outbox.add(context.responses().progress(-1, revision));
+      session.outbox.addProgress(context.responses().progress(-1, revision));
       active.forEach(watcher -> watcher.progressRevision = revision);
     }
   }
@@ -43,8 +43,9 @@ final class ProgressReports {
 
   private void reportForIdle(WatchSession session) {
     long begun = context.clock().nanos();
+    boolean reads = session.takesRequests();
     for (Watcher watcher : session.watchers.values()) {
-      boolean isIdle = !watcher.heardFrom && !session.awaitsPieces();
+      boolean isIdle = !watcher.heardFrom && reads;
       if (watcher.progressNotify && watcher.isAt(watchers.revision()) && isIdle) {
         report(watcher);
       }

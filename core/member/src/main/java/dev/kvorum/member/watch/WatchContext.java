@@ -19,6 +19,13 @@ record WatchContext(
     Failpoints failpoints,
     Supplier<KvView> views,
     WatchResponses responses,
-    WatchBudget room,
+    WatchMemory memory,
     WatchMetrics metrics,
-    BatchSizes batches) {}
+    BatchSizes batches) {
+  private static final int PIECE_BYTES_PER_CHANGE = 256;
+
+  /// The smallest read of the history, and the size of the fragments of a large revision.
+  int pieceBytes() {
+    return Math.max(1, batches.changesHeld() * PIECE_BYTES_PER_CHANGE);
+  }
+}

@@ -4,6 +4,7 @@ import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.Event.EventType;
 import dev.kvorum.state.keys.Event;
+import dev.kvorum.state.keys.Revision;
 import org.jspecify.annotations.Nullable;
 
 /// One change on its way to watchers. Responses refer to its stored records, unless these are short. Immutable.
@@ -29,6 +30,10 @@ final class WatchEvent {
 
   long revision() {
     return event.main();
+  }
+
+  Revision position() {
+    return new Revision(event.main(), event.sub());
   }
 
   /// Bytes of the response field that [#writeTo] writes.

@@ -8,6 +8,7 @@ import dev.kvorum.member.metrics.WatchMetrics;
 import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.Headers;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.Protection;
 import dev.kvorum.state.auth.AuthView;
 import dev.kvorum.state.keys.Event;
 import dev.kvorum.state.keys.KvView;
@@ -19,13 +20,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /// The watch loop: it feeds every watcher of this member, so that the apply loop only hands its events over.
 ///
 /// The hub passes the calls of other threads to the parts that the loop owns. [Watchers] has the state, and
-/// serves the synced watchers. [CatchUp] and [LargeResponses] serve the others.
+/// serves the synced watchers. [CatchUp] serves the others. [Eviction] keeps slow clients from filling the memory.
 public final class WatchHub {
   /// A response may be larger by this than a request may be, before it is cut: etcd's number.
   public static final int FRAGMENT_OVERHEAD_BYTES = 512 * 1024;
@@ -35,7 +37,8 @@ public final class WatchHub {
   private final BooleanSupplier isDamaged;
   private final Watchers watchers;
   private final CatchUp catchUp;
-  private final LargeResponses largeResponses;
+  private final PieceReader pieces;
+  final Eviction eviction;
   final WatchRequests requests;
   final ProgressReports progress;
   final WatchEndings endings;
@@ -64,17 +67,19 @@ public final class WatchHub {
     RandomGenerator random = new SplittableRandom(world.random().nextLong());
     this.isDamaged = isDamaged;
     this.loop = world.loops().loop("watch", Integer.MAX_VALUE, this::afterBatch, onFailure);
+    WatchMemory watchMemory = new WatchMemory(memory);
     this.context =
         new WatchContext(
             loop, world.loops().workers(), world.clock(), world.failpoints(), views,
-            new WatchResponses(headers, fragmentBytesMax), new WatchBudget(memory, this::wake), metrics, batches);
+            new WatchResponses(headers, fragmentBytesMax, watchMemory), watchMemory, metrics, batches);
     this.watchers = new Watchers(context);
     this.progress = new ProgressReports(context, watchers, progressNotifyNanos, random);
     this.requests = new WatchRequests(context, watchers, progress, rights);
     this.endings = new WatchEndings(context, watchers, progress);
-    this.largeResponses = new LargeResponses(context, watchers, endings);
-    this.catchUp =
-        new CatchUp(context, watchers, new CatchUpOrder(fairness, batches.historyRevisions()), largeResponses);
+    this.pieces = new PieceReader(context);
+    this.eviction = new Eviction(context, watchers, pieces);
+    CatchUpOrder order = new CatchUpOrder(fairness, batches.historyRevisions());
+    this.catchUp = new CatchUp(context, watchers, order, pieces, eviction, endings);
   }
 
   /// @param outlet called from the watch loop whenever the session has something to poll; must not block
@@ -102,7 +107,7 @@ public final class WatchHub {
       }
       session.outbox.close();
       toSignal.remove(session.outbox);
-      largeResponses.finish(session.outbox);
+      pieces.close(session.outbox);
       watchers.close(session);
     }
   }
@@ -112,12 +117,14 @@ public final class WatchHub {
   /// @param isEarly for the first watchers of a stream, which may use half of the reserve. So a stream with very many
   ///     watchers does not lock other clients out.
   public boolean hasRoomForWatcher(boolean isEarly) {
-    return context.room().hasRoomForWatcher(isEarly);
+    return context.memory().hasRoomForWatcher(isEarly);
   }
 
-  /// Whether responses wait for memory that other streams hold. Any thread.
-  public boolean isShortOfMemory() {
-    return context.room().isShort();
+  /// The memory that all queued responses take. Any thread.
+  ///
+  /// @param then runs on the watch loop
+  public void queuedBytes(LongConsumer then) {
+    loop.execute(() -> then.accept(context.memory().heldBytes()));
   }
 
   /// Events that wait for their clients to read. Counted when asked for, so that sending pays nothing. Any thread.
@@ -142,7 +149,8 @@ public final class WatchHub {
       return;
     }
     long bytes = recordBytes(events);
-    if (publishedBytes.get() > 0 && publishedBytes.get() + bytes > context.room().shareBytes()) {
+    if (publishedBytes.get() > 0 && publishedBytes.get() + bytes > context.memory().bytesMax() / 2) {
+      context.memory().count(Protection.WATCH_WAIT);
       jumped(upTo);
       return;
     }
@@ -150,7 +158,7 @@ public final class WatchHub {
     List<Event> batch = List.copyOf(events);
     loop.execute(
         () -> {
-          watchers.feed(batch, upTo);
+          watchers.feed(batch, upTo, eviction::makeRoom);
           publishedBytes.addAndGet(-bytes);
         });
   }
@@ -196,13 +204,18 @@ public final class WatchHub {
     toSignal.add(outbox);
   }
 
-  /// An outbox or the shared memory has room again. Any thread.
+  /// See [PieceReader#readOn]. Any thread.
+  void readOn(Outbox outbox) {
+    loop.execute(() -> pieces.readOn(outbox));
+  }
+
+  /// An outbox has room again. Any thread.
   void wake() {
     loop.execute(() -> {});
   }
 
   private void afterBatch() {
-    largeResponses.run();
+    pieces.run(eviction::makeRoom);
     catchUp.run();
     if (!toSignal.isEmpty()) {
       toSignal.forEach(outbox -> outbox.outlet.run());
@@ -222,8 +235,7 @@ public final class WatchHub {
     }
     List.copyOf(watchers.sessions).forEach(this::close);
     catchUp.close();
-    largeResponses.close();
-    context.room().close();
+    pieces.close();
     return true;
   }
 }

@@ -4,10 +4,13 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.member.request.Headers;
+import dev.kvorum.member.watch.WatchMemory.SharedEvents;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
-/// Encodes watch responses. Watchers of one key mostly get the same events, so the encoded run of the last batch is
-/// kept and spliced into the next watcher's response as it is. Owned by the watch loop.
+/// Encodes watch responses. Watchers of one key mostly get the same events, so the encoded runs of a batch are
+/// kept and spliced into the next watcher's response as they are. Owned by the watch loop.
 final class WatchResponses {
   /// The gRPC clients of Java, Python and Rust refuse a message above 4 MiB by default.
   private static final int MERGED_BYTES_MAX = 1 << 20;
@@ -18,14 +21,16 @@ final class WatchResponses {
 
   private final Headers headers;
   private final int fragmentBytesMax;
-  private List<WatchEvent> lastEvents = List.of();
-  private boolean lastPrevKv;
-  private Encoded lastRun = Encoded.EMPTY;
+  private final WatchMemory memory;
+  private Map<Run, SharedEvents> runs = new HashMap<>();
+
+  private record Run(List<WatchEvent> events, boolean prevKv) {}
 
   /// @param fragmentBytesMax above this a response of a fragmenting watcher is cut
-  WatchResponses(Headers headers, int fragmentBytesMax) {
+  WatchResponses(Headers headers, int fragmentBytesMax, WatchMemory memory) {
     this.headers = headers;
     this.fragmentBytesMax = fragmentBytesMax;
+    this.memory = memory;
   }
 
   Encoded created(long id, long revision) {
@@ -60,13 +65,14 @@ final class WatchResponses {
     return Encoded.wrap(response.build().toByteArray());
   }
 
-  /// Queues whole revisions. They share a response up to [#MERGED_BYTES_MAX].
+  /// Queues whole revisions, and moves the cursor behind them. They share a response up to [#MERGED_BYTES_MAX].
   ///
   /// @param headerRevision of each response; 0 for the revision of the response's last event
   void send(Watcher watcher, List<WatchEvent> events, long headerRevision) {
     for (int from = 0, to; from < events.size(); from = to) {
       to = cut(events, from, watcher.filter.prevKv(), MERGED_BYTES_MAX, false);
       sendResponse(watcher, events.subList(from, to), Math.max(headerRevision, events.get(to - 1).revision()));
+      watcher.delivered(events.get(from).revision(), events.get(to - 1).revision());
     }
   }
 
@@ -77,8 +83,13 @@ final class WatchResponses {
         watcher.fragment ? fragmentBytesMax - 1 - events(watcher.id, revision, Encoded.EMPTY, true).size() : 0;
     for (int from = 0, to; from < events.size(); from = to) {
       to = watcher.fragment ? cut(events, from, prevKv, bytesMax, true) : events.size();
-      Encoded response = events(watcher.id, revision, run(events.subList(from, to), prevKv), to < events.size());
-      watcher.session.outbox.queue(response, 0, watcher.id, events.get(from).revision());
+      SharedEvents run = runs.computeIfAbsent(new Run(events.subList(from, to), prevKv), this::encodeRun);
+      int bytes = run.bytes.size();
+      EventSpan span =
+          new EventSpan(watcher, events.get(from).position(), to - from, bytes, revision, from > 0, to < events.size());
+      QueuedResponse response = new QueuedResponse(memory, span, false);
+      response.hold(events(span, run.bytes), bytes, bytes < ProtoWriter.SPLICE_BYTES_MIN ? null : run);
+      watcher.session.outbox.queue(response);
     }
   }
 
@@ -98,8 +109,12 @@ final class WatchResponses {
     return events.size();
   }
 
-  /// @param run encoded `events` fields, tags included
-  Encoded events(long id, long revision, Encoded run, boolean fragment) {
+  /// @param run the first or all of the encoded `events` fields, tags included
+  Encoded events(EventSpan span, Encoded run) {
+    return events(span.watcher.id, span.headerRevision, run, span.hasMoreFragments);
+  }
+
+  private Encoded events(long id, long revision, Encoded run, boolean fragment) {
     ProtoWriter out = new ProtoWriter(64 + (run.size() < ProtoWriter.SPLICE_BYTES_MIN ? run.size() : 0));
     headers.write(out, WatchResponse.HEADER_FIELD_NUMBER, revision);
     out.number(WatchResponse.WATCH_ID_FIELD_NUMBER, id);
@@ -109,26 +124,22 @@ final class WatchResponses {
   }
 
   /// The encoded `events` fields, tags included.
-  private Encoded run(List<WatchEvent> events, boolean prevKv) {
-    if (prevKv != lastPrevKv || !events.equals(lastEvents)) {
-      long copiedBytes = SLACK_BYTES;
-      for (WatchEvent event : events) {
-        copiedBytes += event.copiedSize(prevKv);
-      }
-      ProtoWriter out = new ProtoWriter((int) Math.min(copiedBytes, FIRST_BUFFER_BYTES_MAX));
-      for (WatchEvent event : events) {
-        event.writeTo(out, prevKv);
-      }
-      lastRun = out.finish();
-      lastEvents = List.copyOf(events);
-      lastPrevKv = prevKv;
+  private SharedEvents encodeRun(Run run) {
+    long copiedBytes = SLACK_BYTES;
+    for (WatchEvent event : run.events()) {
+      copiedBytes += event.copiedSize(run.prevKv());
     }
-    return lastRun;
+    ProtoWriter out = new ProtoWriter((int) Math.min(copiedBytes, FIRST_BUFFER_BYTES_MAX));
+    for (WatchEvent event : run.events()) {
+      event.writeTo(out, run.prevKv());
+    }
+    return memory.share(out.finish());
   }
 
-  /// Forgets the last run, so that its events can be collected.
+  /// Forgets the runs, so that their events can be collected.
   void endBatch() {
-    lastEvents = List.of();
-    lastRun = Encoded.EMPTY;
+    if (!runs.isEmpty()) {
+      runs = new HashMap<>();
+    }
   }
 }

@@ -29,6 +29,7 @@ public final class WatchSession {
   volatile ClientId client = ClientId.MEMBER;
   volatile @Nullable ResumingClient resumer;
   volatile @Nullable EtcdException status;
+  volatile Runnable disconnect = () -> {};
 
   final Outbox outbox;
   final NavigableMap<Long, Watcher> watchers = new TreeMap<>();
@@ -49,6 +50,26 @@ public final class WatchSession {
   /// Sets the client's library, before the first request. Null if it is unknown.
   public void library(@Nullable ResumingClient library) {
     resumer = library;
+  }
+
+  /// Lets [#poll] cut messages at any byte, so that the transport holds only a small chunk for a slow client. Call it
+  /// before the first request.
+  ///
+  /// @param bytes the largest chunk; at least 128, so that the first chunk has all fields before the events
+  public void sendInChunks(int bytes) {
+    outbox.chunkBytes = bytes;
+  }
+
+  /// Sets what to do when memory is full, and this stream holds responses that the store cannot replace.
+  ///
+  /// @param disconnect runs on the watch loop; must not block
+  public void whenMemoryIsNeeded(Runnable disconnect) {
+    this.disconnect = disconnect;
+  }
+
+  /// Frees the memory of the queued events, as the hub does for the slowest streams when memory is full.
+  public void evict() {
+    hub.execute(() -> hub.eviction.evict(this));
   }
 
   /// Creates a watcher. The response comes through the outbox.
@@ -90,7 +111,7 @@ public final class WatchSession {
 
   /// Whether the transport may read another request. After false, check again after the outlet's signal or a [#poll].
   public boolean takesRequests() {
-    return requests.get() + outbox.size() < UNANSWERED_MAX && !awaitsPieces();
+    return requests.get() + outbox.size() < UNANSWERED_MAX;
   }
 
   /// Prepares the end of the stream, if `library` can resume all its watchers unnoticed. The session then queues no
@@ -116,22 +137,37 @@ public final class WatchSession {
     hub.execute(() -> hub.close(this));
   }
 
-  /// The next response or chunk, or null when there is none now.
-  ///
-  /// Call it only when the client has accepted the previous responses, including after the last one, because the call
-  /// releases their memory. Do not call it after [#close].
+  /// The next response or chunk, or null when there is none now. Call it whenever the client has accepted the previous
+  /// ones, until it returns null. Do not call it after [#close].
   public @Nullable Encoded poll() {
-    return outbox.poll();
+    return outbox.poll(false);
   }
 
-  /// The bytes that the last polled message still lacks. The next polls return them, in chunks of whole fields.
+  /// Like [#poll], but whatever is in memory of the message comes in one chunk.
+  public @Nullable Encoded pollRest() {
+    return outbox.poll(true);
+  }
+
+  /// The size of what is in memory of the next message.
+  public int nextBytes() {
+    QueuedResponse first = outbox.first();
+    return first == null ? 0 : first.heldBytes();
+  }
+
+  /// The bytes that the last polled message still lacks. The next polls return them. Without [#sendInChunks], a chunk
+  /// consists of whole fields, and the fragments of a response are never cut.
   public int missingBytes() {
     return outbox.missingBytes;
   }
 
-  /// Whether more pieces of a response are to be read. Until then, the session holds a view of the store.
-  public boolean awaitsPieces() {
-    return outbox.large != null;
+  /// Whether the transport has taken all responses.
+  public boolean isEmpty() {
+    return outbox.size() == 0;
+  }
+
+  /// Whether the rest of a response is only in a view from before a compaction, whose db pages cannot be reused.
+  public boolean keepsOldView() {
+    return outbox.keepsOldView;
   }
 
   /// A copy of the watchers that have not ended.

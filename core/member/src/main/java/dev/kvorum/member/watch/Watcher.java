@@ -64,8 +64,14 @@ final class Watcher {
   }
 
   void moveTo(long next) {
-    Invariant.check(next >= cursor, "the cursor of a watcher only rises");
+    Invariant.check(next >= cursor, "the cursor of a watcher rises");
     cursor = next;
+  }
+
+  /// The outbox has given up `removed`, and all later events of this watcher.
+  void takeBack(EventSpan removed) {
+    cursor = removed.first.main();
+    eventRevision = removed.earlierEventRevision;
   }
 
   /// The outbox has got its events of the revisions `first` to `last`.

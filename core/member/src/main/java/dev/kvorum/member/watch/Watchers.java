@@ -2,6 +2,7 @@ package dev.kvorum.member.watch;
 
 import dev.kvorum.env.Failpoint;
 import dev.kvorum.env.Invariant;
+import dev.kvorum.member.request.Protection;
 import dev.kvorum.member.watch.Watcher.State;
 import dev.kvorum.state.keys.Event;
 import dev.kvorum.state.keys.KvView;
@@ -13,8 +14,9 @@ import java.util.Set;
 
 /// All sessions and watchers of a member, and the revision up to which they have been fed. Owned by the watch loop.
 ///
-/// A watcher is either *synced*, in an interval tree by its keys, or *behind*. Its cursor only rises, and passes events
-/// only when they are in the outbox. So events are ordered, unique and complete.
+/// A watcher is either *synced*, in an interval tree by its keys, or *behind*. Its cursor passes events only when
+/// they are in the outbox, and goes back only over events that [Eviction] removes from it. So events are ordered,
+/// unique and complete.
 final class Watchers {
   final Set<WatchSession> sessions = new LinkedHashSet<>();
   /// The watcher that was served longest ago comes first.
@@ -51,13 +53,13 @@ final class Watchers {
     List.copyOf(session.watchers.values()).forEach(this::remove);
     sessions.remove(session);
     context.metrics().streamClosed();
-    boolean isClean = synced.isEmpty() && behind.isEmpty() && context.room().watcherBytes() == 0;
+    boolean isClean = synced.isEmpty() && behind.isEmpty() && context.memory().watcherBytes() == 0;
     Invariant.check(isClean || !sessions.isEmpty(), "closed streams leave no watcher and no charge");
   }
 
   void add(Watcher watcher) {
     watcher.session.watchers.put(watcher.id, watcher);
-    context.room().countWatcher(watcher.bytes());
+    context.memory().countWatcher(watcher.bytes());
     context.metrics().watcherAdded();
     place(watcher, watcher.cursor());
   }
@@ -65,7 +67,7 @@ final class Watchers {
   void remove(Watcher watcher) {
     end(watcher);
     watcher.session.watchers.remove(watcher.id);
-    context.room().countWatcher(-watcher.bytes());
+    context.memory().countWatcher(-watcher.bytes());
   }
 
   /// Stops the events of a watcher. It stays in its session.
@@ -99,13 +101,16 @@ final class Watchers {
     watcher.state = State.IDLE;
   }
 
-  /// Gives a live batch to the synced watchers, unless it takes more memory than all watches may have.
-  void feed(List<Event> events, long upTo) {
+  /// Gives a live batch to the synced watchers, unless it is too large for the memory of watches.
+  ///
+  /// @param makeRoom runs before each watcher gets its events
+  void feed(List<Event> events, long upTo, Runnable makeRoom) {
     long begun = context.clock().nanos();
-    EventWindow window = new EventWindow(synced, 0, upTo, context.room().shareBytes());
+    EventWindow window = new EventWindow(synced, 0, upTo, context.memory().bytesMax() / 2, 0);
     try (KvView view = context.views().get()) {
       for (Event event : events) {
         if (!window.add(event, view)) {
+          context.memory().count(Protection.WATCH_WAIT);
           jumpTo(upTo);
           return;
         }
@@ -114,7 +119,13 @@ final class Watchers {
       throw new UncheckedIOException(e);
     }
     revision = Math.max(revision, upTo);
-    window.parts.forEach((watcher, part) -> deliver(watcher, part.held, revision));
+    window.parts.forEach(
+        (watcher, part) -> {
+          makeRoom.run();
+          if (watcher.state == State.SYNCED) {
+            deliver(watcher, part.held, revision);
+          }
+        });
     context.responses().endBatch();
     if (!window.parts.isEmpty()) {
       context.metrics().batchSent(events.size(), context.clock().nanos() - begun);
@@ -134,16 +145,12 @@ final class Watchers {
     }
   }
 
-  /// Queues as many whole revisions as the outbox has room for. The watcher is then behind if events are left.
+  /// Queues the events if the outbox has room. Otherwise the watcher is behind.
   ///
   /// @param events all that the watcher wants from its cursor to the revision `upTo`; later ones are ignored
   void deliver(Watcher watcher, List<WatchEvent> events, long upTo) {
-    long fitting = watcher.session.outbox.fitting();
-    long next = upTo + 1;
-    for (WatchEvent event : events) {
-      fitting -= event.size(watcher.filter.prevKv());
-      next = fitting < 0 ? Math.min(next, event.revision()) : next;
-    }
+    boolean fits = events.isEmpty() || watcher.session.outbox.hasRoom(false);
+    long next = fits ? upTo + 1 : Math.min(upTo + 1, events.getFirst().revision());
     int count = events.size();
     while (count > 0 && events.get(count - 1).revision() >= next) {
       count--;
@@ -151,7 +158,6 @@ final class Watchers {
     boolean isSynced = watcher.state == State.SYNCED;
     if (count > 0) {
       context.failpoints().reach(Failpoint.BEFORE_SEND_WATCH_RESPONSE);
-      watcher.delivered(events.getFirst().revision(), events.get(count - 1).revision());
       context.responses().send(watcher, events.subList(0, count), isSynced ? 0 : revision);
       context.metrics().eventsSent(count);
     }
@@ -159,5 +165,19 @@ final class Watchers {
       context.failpoints().reach(Failpoint.BEFORE_MOVE_VICTIMS);
     }
     place(watcher, next);
+  }
+
+  /// Moves the watchers of `session` back to the first events that its outbox has given up.
+  void takeBack(WatchSession session, List<QueuedResponse> removed) {
+    if (removed.stream().anyMatch(response -> response.isProgress)) {
+      session.watchers.values().forEach(watcher -> watcher.progressRevision = 0); // which the client has is unknown
+    }
+    for (QueuedResponse response : removed.reversed()) {
+      EventSpan events = response.events;
+      if (events != null && events.watcher.state != State.IDLE) {
+        events.watcher.takeBack(events);
+        place(events.watcher, events.watcher.cursor());
+      }
+    }
   }
 }

@@ -92,7 +92,8 @@ public final class RpcDispatcher implements CallHandler {
       case Rpc.Stream<Q> stream -> addServerStream(rpc.name(), rpc.parse(), stream::call);
       case Rpc.Watch watch -> {
         Endpoint<WatchRequest> endpoint = endpoint(watch.name(), Type.BIDI_STREAM, watch.parse());
-        route(endpoint, call -> new WatchCall(call, endpoint, watch));
+        JsonWatchMemory json = new JsonWatchMemory(memory());
+        route(endpoint, call -> new WatchCall(call, endpoint, watch, memory(), json));
       }
     }
   }

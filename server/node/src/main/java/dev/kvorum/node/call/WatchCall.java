@@ -6,13 +6,11 @@ import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.env.Cancellable;
+import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.Protection;
 import dev.kvorum.member.rpc.Rpc;
 import dev.kvorum.member.watch.ResumingClient;
 import dev.kvorum.member.watch.WatchSession;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,17 +21,16 @@ import org.slf4j.LoggerFactory;
 /// One watch stream. It passes requests to its [WatchSession], and sends the session's responses as fast as the client
 /// reads them.
 ///
-/// A client that stops reading loses its connection if other watchers wait for the memory that it holds, or if its
-/// response keeps a view of the store open. Clients treat that as "unavailable", and resume their watches.
+/// A slow client keeps its connection, unless it holds what the store cannot replace: a compacted response, or the JSON
+/// of a large one. Clients treat a closed connection as "unavailable", and resume their watches.
 final class WatchCall extends ServedCall<WatchRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(WatchCall.class);
 
-  /// A larger response is sent in chunks.
-  private static final int WHOLE_BYTES_MAX = 1 << 20;
+  /// One frame of HTTP/2.
+  private static final int CHUNK_BYTES = 16 * 1024;
 
-  private static final int CHUNK_BYTES = 256 * 1024;
-
-  private static final InputStream NOTHING = InputStream.nullInputStream();
+  /// How long the JSON of a response may stay unread while other responses wait for its memory.
+  private static final long JSON_STALL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final long PREPARE_RESUME_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -53,13 +50,15 @@ final class WatchCall extends ServedCall<WatchRequest> {
       EtcdException.of(GrpcCode.UNAVAILABLE, "etcdserver: this member has no memory for another watcher");
 
   private final Rpc.Watch watch;
+  private final MemoryBudget memory;
   private final StallTimer stalls;
+  private final JsonWatchMemory.Claim json;
+  private final StallTimer jsonStalls;
   private final AtomicBoolean drainQueued = new AtomicBoolean();
   /// Null if the call was rejected at its start.
   private @Nullable WatchSession session;
-  /// The unsent part of the last response or chunk that the session has given.
-  private InputStream unsent = NOTHING;
-  private int unsentBytes;
+  /// Whether the transport may still hold the last response.
+  private boolean hasSent;
   private long creates;
   private @Nullable Cancellable createRetry;
   /// Whether a request has been asked for and has not been handled yet.
@@ -67,10 +66,13 @@ final class WatchCall extends ServedCall<WatchRequest> {
   /// Ends the stream of a client that is sent away.
   private Runnable whenDrained = () -> {};
 
-  WatchCall(Call call, Endpoint<WatchRequest> endpoint, Rpc.Watch watch) {
+  WatchCall(Call call, Endpoint<WatchRequest> endpoint, Rpc.Watch watch, MemoryBudget memory, JsonWatchMemory shared) {
     super(call, endpoint);
     this.watch = watch;
+    this.memory = memory;
     this.stalls = new StallTimer(call, services.stallNanos(), this::stalled);
+    this.json = shared.new Claim(this::queueDrain);
+    this.jsonStalls = new StallTimer(call, JSON_STALL_NANOS, this::jsonStalled);
   }
 
   @Override
@@ -81,6 +83,10 @@ final class WatchCall extends ServedCall<WatchRequest> {
       session = watch.open(this::queueDrain);
       session.client(caller.client());
       session.library(SendAway.recognize(call));
+      session.whenMemoryIsNeeded(() -> call.loop().execute(() -> disconnect("responses that are not in the store")));
+      if (call.acceptsByteChunks()) {
+        session.sendInChunks(CHUNK_BYTES);
+      }
       readIfRoom();
     }
   }
@@ -113,8 +119,12 @@ final class WatchCall extends ServedCall<WatchRequest> {
       creates++;
       watch.create(watches, request, caller, () -> call.loop().dispatch(this::requestHandled));
     } else if (retries > 0) {
+      if (retries == CREATE_RETRIES) {
+        memory.count(Protection.WATCH_WAIT);
+      }
       createRetry = call.loop().schedule(CREATE_RETRY_NANOS, () -> create(watches, request, retries - 1));
     } else {
+      memory.count(Protection.REFUSAL);
       watches.end(NO_MEMORY);
     }
   }
@@ -154,17 +164,21 @@ final class WatchCall extends ServedCall<WatchRequest> {
   private void drain() {
     while (session != null && !hasEnded() && call.isReady()) {
       stalls.progress();
-      if (unsentBytes > 0) {
-        sendChunk();
-        continue;
+      if (hasSent) {
+        hasSent = false;
+        jsonStalls.progress();
+        json.release();
       }
-      // The session sets these after it has queued its last response, so they are read before the poll.
+      if (!call.acceptsByteChunks() && !json.takeOrAwait(session.nextBytes())) {
+        break;
+      }
+      // The session sets its status after it has queued its last response, so the status is read before the poll.
       EtcdException status = session.status();
-      boolean awaitsPieces = session.awaitsPieces();
       boolean isInMessage = session.missingBytes() > 0;
       Encoded next = session.poll();
       if (next == null) {
-        if (!awaitsPieces) {
+        json.release();
+        if (session.isEmpty()) {
           drained(status);
         }
         break;
@@ -173,6 +187,9 @@ final class WatchCall extends ServedCall<WatchRequest> {
     }
     if (!call.isReady()) {
       stalls.start();
+      if (!call.acceptsByteChunks()) {
+        jsonStalls.start();
+      }
     }
     readIfRoom();
   }
@@ -185,37 +202,38 @@ final class WatchCall extends ServedCall<WatchRequest> {
   }
 
   private void send(Encoded next, boolean isInMessage, int missingBytes) {
+    hasSent = true;
     if (!isInMessage) {
       observer.sent(next.size() + missingBytes);
-      if (missingBytes == 0 && (next.size() <= WHOLE_BYTES_MAX || !call.acceptsByteChunks())) {
+      if (missingBytes == 0) {
         call.send(next);
         return;
       }
       call.startMessage(next.size() + missingBytes);
     }
-    unsent = next.stream();
-    unsentBytes = next.size();
-  }
-
-  private void sendChunk() {
-    byte[] chunk;
-    try {
-      chunk = unsent.readNBytes(call.acceptsByteChunks() ? Math.min(unsentBytes, CHUNK_BYTES) : unsentBytes);
-    } catch (IOException e) {
-      throw new UncheckedIOException("the response is in memory", e);
-    }
-    unsentBytes -= chunk.length;
-    if (unsentBytes == 0) {
-      unsent = NOTHING;
-    }
-    call.sendChunk(Encoded.wrap(chunk));
+    call.sendChunk(next);
   }
 
   private void stalled() {
-    if (session != null && !hasEnded() && (session.awaitsPieces() || watch.hub().isShortOfMemory())) {
+    if (session != null && session.keepsOldView()) {
+      disconnect("the db pages of a compacted response");
+    }
+  }
+
+  private void jsonStalled() {
+    if (json.delaysOthers()) {
+      json.release();
+      disconnect("the JSON of a large response");
+    }
+  }
+
+  private void disconnect(String held) {
+    if (!hasEnded()) {
       LOG.atWarn()
-          .addKeyValue("waited", Duration.ofNanos(services.stallNanos()))
-          .log("closed the connection of a watcher that does not read, and holds memory or pages that others need");
+          .addKeyValue("remote-addr", call.remoteAddress())
+          .addKeyValue("held", held)
+          .log("closed the connection of a slow watcher that holds what others need");
+      memory.count(Protection.DISCONNECT);
       call.closeConnection();
     }
   }
@@ -238,20 +256,23 @@ final class WatchCall extends ServedCall<WatchRequest> {
   /// message is completed if its rest is in memory. Otherwise the connection is closed.
   @Override
   void ending(GrpcCode code) {
-    closeSession();
     if (session != null && session.missingBytes() > 0) {
-      call.closeConnection();
-      return;
+      Encoded rest = session.pollRest();
+      if (rest != null && session.missingBytes() == 0) {
+        call.sendChunk(rest);
+      } else {
+        call.closeConnection();
+      }
     }
-    while (unsentBytes > 0) {
-      sendChunk();
-    }
+    closeSession();
   }
 
   @Override
   void release(boolean cancelled) {
     closeSession();
     stalls.stop();
+    jsonStalls.stop();
+    json.release();
   }
 
   private void closeSession() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.kvorum.api.etcdserverpb.CompactionRequest;
 import dev.kvorum.api.etcdserverpb.DeleteRangeRequest;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
@@ -18,6 +19,7 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.peer.NoLinks;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.Protection;
 import dev.kvorum.node.Node;
 import dev.kvorum.node.NodeEnvironment;
 import dev.kvorum.node.NodeSettings;
@@ -160,9 +162,17 @@ class WatchCallTest {
   }
 
   @Test
-  void aClientThatDoesNotReadALargeRevisionLosesItsConnection() {
+  void aClientThatDoesNotReadALargeRevisionLosesItsConnectionOnlyAfterACompaction() {
     call.ready = false;
-    create(deleteSixMegabytes());
+    long deletion = deleteSixMegabytes();
+    create(deletion);
+    Await.until("the revision is queued", () -> node.member().watches().pendingEvents() > 0);
+    call.runTasks();
+    call.fireTimers();
+    call.fireTimers();
+    assertThat(call.events).isEmpty();
+
+    write("Compact", CompactionRequest.newBuilder().setRevision(deletion).build());
     Await.until(
         "the end of the call",
         () -> {
@@ -171,5 +181,6 @@ class WatchCallTest {
           return !call.events.isEmpty();
         });
     assertThat(call.events).containsExactly("close connection");
+    assertThat(memory.actions(Protection.DISCONNECT)).isOne();
   }
 }

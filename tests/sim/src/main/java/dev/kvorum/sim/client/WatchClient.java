@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// A client that watches a range of keys, reads at its own pace, and when its stream breaks resumes with another member
 /// after the last revision it was told of.
 public final class WatchClient {
+  /// So small that the chunks of a slow client end within events.
+  private static final int CHUNK_BYTES = 128;
+
   private final Cluster cluster;
   private final Scheduler scheduler;
   private final SplittableRandom random;
@@ -158,6 +161,9 @@ public final class WatchClient {
           }
           WatchSession session = member.watches().open(() -> Caller.front(host, () -> pump(open)));
           session.client(caller.client());
+          if (slow) {
+            session.sendInChunks(CHUNK_BYTES);
+          }
           open.session = session;
           member.damage().whenFound(finding -> open.broken = true); // as the transport does
           session.create(request.build(), cluster.login());
@@ -187,7 +193,11 @@ public final class WatchClient {
       }
       if (slow && !cluster.isHealing()) {
         // a long pause fills the outbox, so that the watcher falls behind
-        scheduler.sleep(random.nextLong(random.nextInt(10) == 0 ? 3_000_000_000L : 100_000_000));
+        long pauseNanos = random.nextLong(random.nextInt(10) == 0 ? 3_000_000_000L : 100_000_000);
+        scheduler.sleep(pauseNanos);
+        if (pauseNanos % 4 == 0 && !open.broken) {
+          onHost(open, session::evict); // as when other streams fill the memory
+        }
       }
     }
     open.pumping = false;
