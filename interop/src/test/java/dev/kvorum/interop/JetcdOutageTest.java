@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 @LongTier
 class JetcdOutageTest {
   private static final ByteSequence KEY = ByteSequence.from("key", StandardCharsets.UTF_8);
-  private static final String SENDS_AWAY = "the member sends clients to other members";
 
   @TempDir Path directory;
 
@@ -79,7 +78,7 @@ class JetcdOutageTest {
 
         victim.peerRelay().cut();
         written.add(put(writer));
-        Await.until("the member sends clients away", Await.LONG, () -> victim.log().contains(SENDS_AWAY));
+        victim.awaitOutput("the member sends clients to other members");
         victim.peerRelay().reconnect();
         written.add(put(writer));
 

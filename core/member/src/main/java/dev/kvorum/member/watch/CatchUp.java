@@ -20,6 +20,9 @@ final class CatchUp {
   /// A window takes this fraction of the free memory, and the responses of a pass this fraction of all memory.
   private static final int PASS_PARTS = 4;
 
+  /// With the default sizes, a fragment is about as large as etcd's.
+  private static final int PIECES_PER_FRAGMENT = 8;
+
   /// The largest message of gRPC, less room for the fields before the events.
   private static final long MESSAGE_BYTES_MAX = Integer.MAX_VALUE - 1024;
 
@@ -78,7 +81,8 @@ final class CatchUp {
     IntervalTree<Watcher> byKeys = new IntervalTree<>();
     chosen.forEach(watcher -> byKeys.add(watcher.filter.begin(), watcher.filter.end(), watcher));
     long[] cursors = chosen.stream().mapToLong(Watcher::cursor).toArray();
-    EventWindow empty = new EventWindow(byKeys, from, upTo, bytes, context.pieceBytes());
+    int fragmentBytes = Math.min(PIECES_PER_FRAGMENT * context.pieceBytes(), context.responses().fragmentEventBytes());
+    EventWindow empty = new EventWindow(byKeys, from, upTo, bytes, fragmentBytes);
     reader.start(view, empty::read, window -> serve(chosen, cursors, window, view));
   }
 
@@ -120,7 +124,6 @@ final class CatchUp {
       Revision first = new Revision(revision, message.firstSub);
       EventSpan events =
           new EventSpan(watcher, first, message.events, (int) message.bytes, watchers.revision(), i > 0, i < last);
-      events.pieceBytes = context.pieceBytes();
       QueuedResponse response = new QueuedResponse(memory, events, false);
       response.store(events);
       watcher.session.outbox.queue(response);

@@ -22,7 +22,7 @@ final class EventSpan {
   final boolean hasMoreFragments;
   /// The watcher's [Watcher#eventRevision] before this response.
   final long earlierEventRevision;
-  /// The size of the next piece. Owned by the watch loop.
+  /// The size of the next piece; 0 for one chunk. Owned by the watch loop.
   int pieceBytes;
 
   /// Where the last read began and ended. Owned by the worker that reads.

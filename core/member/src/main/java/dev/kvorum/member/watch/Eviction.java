@@ -53,7 +53,7 @@ final class Eviction {
     List<Candidate> candidates = new ArrayList<>();
     for (WatchSession session : watchers.sessions) {
       QueuedResponse first = session.outbox.first();
-      if (first != null && session.outbox.bytes() > 0) {
+      if (first != null && (session.outbox.bytes() > 0 || session.outbox.memoryBytes() > SMALL_BYTES)) {
         candidates.add(new Candidate(session, first.age));
       }
     }
@@ -80,8 +80,8 @@ final class Eviction {
     }
   }
 
-  /// What an eviction leaves is not in the store: a response that has begun and was compacted since, and the answers to
-  /// requests. Only the end of the connection frees that.
+  /// An eviction leaves a response that has begun and was compacted since, the places of its fragments, and the answers
+  /// to requests. Only the end of the connection frees these.
   private static void disconnect(List<WatchSession> evicted, long wantedBytes) {
     long freedBytes = 0;
     for (int i = 0; i < evicted.size() && freedBytes < wantedBytes; i++) {

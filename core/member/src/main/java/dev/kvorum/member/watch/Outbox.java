@@ -51,13 +51,13 @@ final class Outbox {
     this.isDamaged = isDamaged;
   }
 
-  /// @param isLast whether to take all that is in memory of the first response
-  @Nullable Encoded poll(boolean isLast) {
+  /// See [QueuedResponse#take].
+  @Nullable Encoded poll(int bytesMax, boolean copies) {
     if (!isInUse.compareAndSet(false, true)) {
       return null; // the outlet is called after the eviction
     }
     try {
-      return take(isLast || chunkBytes == 0 ? Integer.MAX_VALUE : chunkBytes, !isLast);
+      return take(bytesMax, copies);
     } finally {
       isInUse.set(false);
     }
@@ -150,7 +150,7 @@ final class Outbox {
       if (events != null && removed.isEmpty() && (response.hasBegun() || events.followsFragment)) {
         if (response.isStored || events.outlasts(compactRevision)) {
           response.store(events);
-          events.pieceBytes = chunkBytes;
+          events.pieceBytes = 0;
         }
       } else if (events != null || response.isProgress && !removed.isEmpty()) {
         each.remove();

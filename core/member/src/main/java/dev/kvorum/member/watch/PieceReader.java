@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// Reads the stored responses of outboxes in pieces, at the pace of their clients. These are revisions that are too
 /// large for an [EventWindow], and responses that had begun before an [Eviction]. Owned by the watch loop.
 ///
-/// The size of a piece doubles with each one that the client takes, and is one chunk after an eviction. So slow clients
-/// do not fill the memory again at once.
+/// A piece is one chunk at first and after an eviction, and doubles with each one that the client takes. So slow
+/// clients do not fill the memory again at once.
 ///
 /// Each such outbox has a view, which is renewed so that a slow client does not prevent the reuse of db pages. If a
 /// compaction reaches its events, the outbox keeps the last view that has them.

@@ -38,6 +38,7 @@ final class QueuedResponse {
     this.isProgress = isProgress;
     this.age = memory.takenBytes();
     this.unreadBytes = events == null ? 0 : events.bytes;
+    memory.take(OWN_BYTES);
   }
 
   /// Gives it its next bytes.
@@ -46,7 +47,7 @@ final class QueuedResponse {
   /// @param sharedPart the part of them that other responses may refer to
   void hold(Encoded next, int eventBytes, @Nullable SharedEvents sharedPart) {
     age = memory.takenBytes();
-    chargedBytes = OWN_BYTES + (long) SLICE_BYTES * next.sliceCount() + next.size();
+    chargedBytes = (long) SLICE_BYTES * next.sliceCount() + next.size();
     shared = sharedPart;
     if (sharedPart != null) {
       sharedPart.retain();
@@ -77,8 +78,7 @@ final class QueuedResponse {
   }
 
   long memoryBytes() {
-    int held = heldBytes();
-    return held == 0 ? 0 : OWN_BYTES + held;
+    return OWN_BYTES + (long) heldBytes();
   }
 
   /// The next chunk for the transport.
@@ -105,6 +105,9 @@ final class QueuedResponse {
     if (takenBytes == held.size()) {
       release();
     }
+    if (chunk.missingBytes() == 0) {
+      memory.give(OWN_BYTES);
+    }
     return chunk;
   }
 
@@ -120,6 +123,7 @@ final class QueuedResponse {
 
   void drop() {
     isDropped = true;
+    memory.give(OWN_BYTES);
     release();
   }
 

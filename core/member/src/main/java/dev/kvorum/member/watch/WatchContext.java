@@ -24,7 +24,7 @@ record WatchContext(
     BatchSizes batches) {
   private static final int PIECE_BYTES_PER_CHANGE = 256;
 
-  /// The smallest read of the history, and the size of the fragments of a large revision.
+  /// The smallest window of the history, and the unit for the pieces of a large revision.
   int pieceBytes() {
     return Math.max(1, batches.changesHeld() * PIECE_BYTES_PER_CHANGE);
   }

@@ -16,6 +16,9 @@ final class WatchResponses {
   private static final int MERGED_BYTES_MAX = 1 << 20;
   private static final int FIRST_BUFFER_BYTES_MAX = 1 << 20;
 
+  /// The fields before the events.
+  private static final int HEAD_BYTES_MAX = 128;
+
   /// A [ProtoWriter] grows if it lacks room for the longest possible tag and length.
   private static final int SLACK_BYTES = 16;
 
@@ -31,6 +34,11 @@ final class WatchResponses {
     this.headers = headers;
     this.fragmentBytesMax = fragmentBytesMax;
     this.memory = memory;
+  }
+
+  /// The bytes of events that fit into any fragment.
+  int fragmentEventBytes() {
+    return fragmentBytesMax - HEAD_BYTES_MAX;
   }
 
   Encoded created(long id, long revision) {

@@ -140,12 +140,17 @@ public final class WatchSession {
   /// The next response or chunk, or null when there is none now. Call it whenever the client has accepted the previous
   /// ones, until it returns null. Do not call it after [#close].
   public @Nullable Encoded poll() {
-    return outbox.poll(false);
+    return poll(outbox.chunkBytes == 0 ? Integer.MAX_VALUE : outbox.chunkBytes);
   }
 
-  /// Like [#poll], but whatever is in memory of the message comes in one chunk.
+  /// Like [#poll], with another size of the chunk. The conditions of [#sendInChunks] apply to it.
+  public @Nullable Encoded poll(int bytesMax) {
+    return outbox.poll(bytesMax, true);
+  }
+
+  /// Like [#poll], but whatever is in memory of the message comes in one chunk, which is not copied.
   public @Nullable Encoded pollRest() {
-    return outbox.poll(true);
+    return outbox.poll(Integer.MAX_VALUE, false);
   }
 
   /// The size of what is in memory of the next message.

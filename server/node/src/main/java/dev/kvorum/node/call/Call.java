@@ -45,6 +45,9 @@ public interface Call extends RequestHeaders {
   /// Whether there is room for another message or chunk. If not, [CallListener#onReady] follows when there is.
   boolean isReady();
 
+  /// Asks the transport to be ready only while nothing waits for the client, so that it holds at most one chunk.
+  default void keepQueueShort() {}
+
   /// Ends the call with a status, after everything that was sent. A started message must be complete.
   void close(GrpcCode code, String text);
 

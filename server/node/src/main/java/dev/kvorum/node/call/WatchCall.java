@@ -29,6 +29,9 @@ final class WatchCall extends ServedCall<WatchRequest> {
   /// One frame of HTTP/2.
   private static final int CHUNK_BYTES = 16 * 1024;
 
+  /// The chunks while half of the connections' memory is in use. The charge of the call covers one of them.
+  private static final int SMALL_CHUNK_BYTES = 1024;
+
   /// How long the JSON of a response may stay unread while other responses wait for its memory.
   private static final long JSON_STALL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -57,8 +60,10 @@ final class WatchCall extends ServedCall<WatchRequest> {
   private final AtomicBoolean drainQueued = new AtomicBoolean();
   /// Null if the call was rejected at its start.
   private @Nullable WatchSession session;
-  /// Whether the transport may still hold the last response.
-  private boolean hasSent;
+  /// The size of the last response or chunk while the transport may still hold it, and the part that is counted as the
+  /// memory of connections.
+  private int sentBytes;
+  private int countedBytes;
   private long creates;
   private @Nullable Cancellable createRetry;
   /// Whether a request has been asked for and has not been handled yet.
@@ -86,6 +91,7 @@ final class WatchCall extends ServedCall<WatchRequest> {
       session.whenMemoryIsNeeded(() -> call.loop().execute(() -> disconnect("responses that are not in the store")));
       if (call.acceptsByteChunks()) {
         session.sendInChunks(CHUNK_BYTES);
+        call.keepQueueShort();
       }
       readIfRoom();
     }
@@ -164,10 +170,9 @@ final class WatchCall extends ServedCall<WatchRequest> {
   private void drain() {
     while (session != null && !hasEnded() && call.isReady()) {
       stalls.progress();
-      if (hasSent) {
-        hasSent = false;
+      if (sentBytes > 0) {
         jsonStalls.progress();
-        json.release();
+        releaseSent();
       }
       if (!call.acceptsByteChunks() && !json.takeOrAwait(session.nextBytes())) {
         break;
@@ -175,7 +180,7 @@ final class WatchCall extends ServedCall<WatchRequest> {
       // The session sets its status after it has queued its last response, so the status is read before the poll.
       EtcdException status = session.status();
       boolean isInMessage = session.missingBytes() > 0;
-      Encoded next = session.poll();
+      Encoded next = session.poll(chunkBytes());
       if (next == null) {
         json.release();
         if (session.isEmpty()) {
@@ -186,12 +191,36 @@ final class WatchCall extends ServedCall<WatchRequest> {
       send(next, isInMessage, session.missingBytes());
     }
     if (!call.isReady()) {
-      stalls.start();
-      if (!call.acceptsByteChunks()) {
-        jsonStalls.start();
-      }
+      awaitClient();
     }
     readIfRoom();
+  }
+
+  private int chunkBytes() {
+    if (!call.acceptsByteChunks()) {
+      return Integer.MAX_VALUE;
+    }
+    boolean isShort = memory.connectionBytes() > memory.plan().connectionBytesMax() / 2;
+    return isShort ? SMALL_CHUNK_BYTES : CHUNK_BYTES;
+  }
+
+  private void awaitClient() {
+    stalls.start();
+    if (!call.acceptsByteChunks()) {
+      jsonStalls.start();
+    } else if (countedBytes == 0 && sentBytes > SMALL_CHUNK_BYTES && !hasEnded()) {
+      countedBytes = sentBytes;
+      memory.countConnection(countedBytes);
+    }
+  }
+
+  private void releaseSent() {
+    sentBytes = 0;
+    json.release();
+    if (countedBytes > 0) {
+      memory.countConnection(-countedBytes);
+      countedBytes = 0;
+    }
   }
 
   private void drained(@Nullable EtcdException status) {
@@ -202,7 +231,7 @@ final class WatchCall extends ServedCall<WatchRequest> {
   }
 
   private void send(Encoded next, boolean isInMessage, int missingBytes) {
-    hasSent = true;
+    sentBytes = next.size();
     if (!isInMessage) {
       observer.sent(next.size() + missingBytes);
       if (missingBytes == 0) {
@@ -272,7 +301,7 @@ final class WatchCall extends ServedCall<WatchRequest> {
     closeSession();
     stalls.stop();
     jsonStalls.stop();
-    json.release();
+    releaseSent();
   }
 
   private void closeSession() {

@@ -28,6 +28,8 @@ final class ScriptedCall implements Call, CallLoop {
   final List<String> events = new CopyOnWriteArrayList<>();
   String method = "test.Service/Method";
   boolean ready = true;
+  /// True to play a client that stalls after each message or chunk.
+  boolean readyUntilSend;
   /// False to play a thread other than the call's loop.
   boolean onLoop = true;
 
@@ -132,6 +134,7 @@ final class ScriptedCall implements Call, CallLoop {
   @Override
   public void send(Encoded message) {
     events.add("message " + message.size());
+    ready &= !readyUntilSend;
   }
 
   @Override
@@ -142,6 +145,7 @@ final class ScriptedCall implements Call, CallLoop {
   @Override
   public void sendChunk(Encoded chunk) {
     events.add("chunk " + chunk.size());
+    ready &= !readyUntilSend;
   }
 
   @Override

@@ -161,6 +161,34 @@ class WatchCallTest {
     assertThat(call.events).filteredOn(seen -> seen.startsWith("start")).hasSize(1);
   }
 
+  /// Lets the client take one message or chunk.
+  private String readOne() {
+    int before = call.events.size();
+    call.readyUntilSend = true;
+    call.ready = true;
+    listener.onReady();
+    Await.until(
+        "a message or a chunk",
+        () -> {
+          call.runTasks();
+          return call.events.size() > before;
+        });
+    return call.events.getLast();
+  }
+
+  @Test
+  void theChunkOfASlowClientCountsAsItsConnectionAndIsSmallerWhenThatMemoryIsShort() {
+    create(deleteSixMegabytes());
+    assertThat(readOne()).startsWith("message");
+    assertThat(readOne()).isEqualTo("chunk 16384");
+    long withChunk = memory.connectionBytes();
+
+    long others = memory.plan().connectionBytesMax() / 2;
+    memory.countConnection(others);
+    assertThat(readOne()).isEqualTo("chunk 1024");
+    assertThat(memory.connectionBytes() - others).isEqualTo(withChunk - 16_384);
+  }
+
   @Test
   void aClientThatDoesNotReadALargeRevisionLosesItsConnectionOnlyAfterACompaction() {
     call.ready = false;

@@ -121,6 +121,11 @@ public final class GrpcCall implements Call {
   }
 
   @Override
+  public void keepQueueShort() {
+    stream.keepQueueShort();
+  }
+
+  @Override
   public boolean isReady() {
     return stream.isWritable();
   }

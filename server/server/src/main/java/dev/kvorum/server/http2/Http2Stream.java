@@ -150,6 +150,11 @@ public final class Http2Stream {
     }
   }
 
+  /// From now on, the stream is writable only while no data waits.
+  public void keepQueueShort() {
+    output.keepQueueShort();
+  }
+
   void becameWritable() {
     writableEventDue = true;
     deferEvents();

@@ -24,6 +24,7 @@ final class StreamOutput {
   private boolean ending;
   private boolean complete;
   private volatile boolean full;
+  private int queueBytesMax = QUEUE_BYTES_MAX;
 
   StreamOutput(Http2Stream stream, Flusher flusher, int windowBytes) {
     this.stream = stream;
@@ -31,6 +32,10 @@ final class StreamOutput {
     this.frames = flusher.frames;
     this.scheduler = flusher.scheduler;
     this.windowBytes = windowBytes;
+  }
+
+  void keepQueueShort() {
+    queueBytesMax = 1;
   }
 
   boolean isWritable() {
@@ -82,7 +87,7 @@ final class StreamOutput {
     }
     queue.add(Encoded.wrap(prefix));
     queue.add(data);
-    full = queue.sizeBytes() >= QUEUE_BYTES_MAX;
+    full = queue.sizeBytes() >= queueBytesMax;
     awaitTurn();
   }
 
@@ -119,7 +124,7 @@ final class StreamOutput {
     int count = (int) Math.min(data.sizeBytes(), nextFrameBytesMax());
     frames.data(stream.id, data, count);
     consumeWindows(count);
-    if (full && data.sizeBytes() < QUEUE_BYTES_MAX) {
+    if (full && data.sizeBytes() < queueBytesMax) {
       full = false;
       stream.becameWritable();
     }
