@@ -25,6 +25,7 @@ import dev.kvorum.api.mvccpb.Event;
 import dev.kvorum.api.mvccpb.KeyValue;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.MemoryPlan.Part;
 import dev.kvorum.testing.Await;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -41,6 +42,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAccumulator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -290,16 +292,16 @@ class MemoryCeilingTest {
     }
     watches.forEach(watch -> watch.call.request(1));
     MemoryBudget memory = server.member().memory();
-    long most = 0;
+    LongAccumulator most = new LongAccumulator(Math::max, 0);
     watches.forEach(watch -> watch.next.orTimeout(60, TimeUnit.SECONDS));
     while (!watches.stream().allMatch(watch -> watch.next.isDone())) {
-      most = Math.max(most, memory.usedBytes());
+      server.member().watches().queuedBytes(most::accumulate);
       Await.pause(SAMPLE_NANOS);
     }
     for (Watch watch : watches) {
       assertThat(watch.next.get()).isEqualTo(KEYS + 2);
     }
-    assertThat(most).as("bytes held").isLessThan(BUDGET_BYTES / 4 + SLACK_BYTES);
+    assertThat(most.get()).as("bytes held").isLessThan(memory.share(Part.OVERDRAFT) / 4 * 5 + SLACK_BYTES);
   }
 
   @Test

@@ -138,7 +138,7 @@ final class Outbox {
   /// Frees the memory of the events. Those of a response that has begun are stored, if the store still has them. The
   /// later ones are removed, together with the progress notifications that would overtake them.
   ///
-  /// @return the removed responses, in order; null if it is closed or the transport is polling, so that nothing was done
+  /// @return the removed responses, in order; null if nothing was done, because it is closed or being polled
   @Nullable List<QueuedResponse> evict(long compactRevision) {
     if (!isInUse.compareAndSet(false, true)) {
       return null;

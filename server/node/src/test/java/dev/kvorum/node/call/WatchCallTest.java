@@ -180,6 +180,8 @@ class WatchCallTest {
   void theChunkOfASlowClientCountsAsItsConnectionAndIsSmallerWhenThatMemoryIsShort() {
     create(deleteSixMegabytes());
     assertThat(readOne()).startsWith("message");
+    readOne(); // the first piece is a chunk and the fields before the events
+    readOne();
     assertThat(readOne()).isEqualTo("chunk 16384");
     long withChunk = memory.connectionBytes();
 
