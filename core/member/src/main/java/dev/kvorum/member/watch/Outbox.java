@@ -51,19 +51,18 @@ final class Outbox {
     this.isDamaged = isDamaged;
   }
 
-  /// See [QueuedResponse#take].
-  @Nullable Encoded poll(int bytesMax, boolean copies) {
+  @Nullable Encoded poll(int bytesMax) {
     if (!isInUse.compareAndSet(false, true)) {
       return null; // the outlet is called after the eviction
     }
     try {
-      return take(bytesMax, copies);
+      return take(bytesMax);
     } finally {
       isInUse.set(false);
     }
   }
 
-  private @Nullable Encoded take(int bytesMax, boolean copies) {
+  private @Nullable Encoded take(int bytesMax) {
     QueuedResponse first = responses.peek();
     if (first == null) {
       if (isEvicted) {
@@ -72,7 +71,7 @@ final class Outbox {
       }
       return null;
     }
-    QueuedResponse.Chunk chunk = first.take(bytesMax, copies);
+    QueuedResponse.Chunk chunk = first.take(bytesMax);
     if (chunk != null && chunk.missingBytes() == 0) {
       responses.remove();
       if (queued.decrementAndGet() <= responsesMax / 2 && starved) {

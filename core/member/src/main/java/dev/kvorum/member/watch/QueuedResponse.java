@@ -86,19 +86,14 @@ final class QueuedResponse {
   /// @param missingBytes what the message lacks after it
   record Chunk(Encoded bytes, int missingBytes) {}
 
-  /// @param copies whether a part is copied, so that it does not keep the rest in memory
   /// @return null if the next bytes are not in memory
-  @Nullable Chunk take(int bytesMax, boolean copies) {
+  @Nullable Chunk take(int bytesMax) {
     Encoded held = bytes;
     if (held == null) {
       return null;
     }
     int count = Math.min(held.size() - takenBytes, bytesMax);
-    Encoded part = held;
-    if (count < held.size()) {
-      part = held.slice(takenBytes, count);
-      part = copies ? Encoded.wrap(part.toByteArray()) : part;
-    }
+    Encoded part = count < held.size() ? held.slice(takenBytes, count) : held;
     hasBegun = true;
     takenBytes += count;
     Chunk chunk = new Chunk(part, held.size() - takenBytes + unreadBytes);

@@ -27,7 +27,26 @@ final class WatchResponses {
   private final WatchMemory memory;
   private Map<Run, SharedEvents> runs = new HashMap<>();
 
-  private record Run(List<WatchEvent> events, boolean prevKv) {}
+  /// The hash reads only both ends, because every watcher looks its run up.
+  private record Run(List<WatchEvent> events, boolean prevKv) {
+    @Override
+    public int hashCode() {
+      return 31 * (31 * events.getFirst().hashCode() + events.getLast().hashCode()) + events.size();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      if (!(other instanceof Run run) || prevKv != run.prevKv || events.size() != run.events.size()) {
+        return false;
+      }
+      for (int i = 0; i < events.size(); i++) {
+        if (!events.get(i).equals(run.events.get(i))) {
+          return false;
+        }
+      }
+      return true;
+    }
+  }
 
   /// @param fragmentBytesMax above this a response of a fragmenting watcher is cut
   WatchResponses(Headers headers, int fragmentBytesMax, WatchMemory memory) {

@@ -53,7 +53,7 @@ public final class WatchSession {
   }
 
   /// Lets [#poll] cut messages at any byte, so that the transport holds only a small chunk for a slow client. Call it
-  /// before the first request.
+  /// before the first request. A chunk refers to the arrays of its message, so the transport copies one that must wait.
   ///
   /// @param bytes the largest chunk; at least 128, so that the first chunk has all fields before the events
   public void sendInChunks(int bytes) {
@@ -145,12 +145,7 @@ public final class WatchSession {
 
   /// Like [#poll], with another size of the chunk. The conditions of [#sendInChunks] apply to it.
   public @Nullable Encoded poll(int bytesMax) {
-    return outbox.poll(bytesMax, true);
-  }
-
-  /// Like [#poll], but whatever is in memory of the message comes in one chunk, which is not copied.
-  public @Nullable Encoded pollRest() {
-    return outbox.poll(Integer.MAX_VALUE, false);
+    return outbox.poll(bytesMax);
   }
 
   /// The size of what is in memory of the next message.

@@ -46,6 +46,7 @@ public interface Call extends RequestHeaders {
   boolean isReady();
 
   /// Asks the transport to be ready only while nothing waits for the client, so that it holds at most one chunk.
+  /// A small chunk that must wait is copied, so that it keeps no larger array in memory.
   default void keepQueueShort() {}
 
   /// Ends the call with a status, after everything that was sent. A started message must be complete.

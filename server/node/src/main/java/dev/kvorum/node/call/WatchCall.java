@@ -286,7 +286,7 @@ final class WatchCall extends ServedCall<WatchRequest> {
   @Override
   void ending(GrpcCode code) {
     if (session != null && session.missingBytes() > 0) {
-      Encoded rest = session.pollRest();
+      Encoded rest = session.poll(Integer.MAX_VALUE);
       if (rest != null && session.missingBytes() == 0) {
         call.sendChunk(rest);
       } else {

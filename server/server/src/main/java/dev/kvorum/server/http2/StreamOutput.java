@@ -86,7 +86,8 @@ final class StreamOutput {
       queue = new SendQueue();
     }
     queue.add(Encoded.wrap(prefix));
-    queue.add(data);
+    boolean copies = queueBytesMax == 1 && data.size() <= FrameWriter.PAYLOAD_BYTES_MAX; // it may be part of more
+    queue.add(copies ? Encoded.wrap(data.toByteArray()) : data);
     full = queue.sizeBytes() >= queueBytesMax;
     awaitTurn();
   }
