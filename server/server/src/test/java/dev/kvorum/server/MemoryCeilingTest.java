@@ -25,6 +25,7 @@ import dev.kvorum.api.mvccpb.Event;
 import dev.kvorum.api.mvccpb.KeyValue;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.MemoryPlan.Part;
 import dev.kvorum.member.request.Protection;
 import dev.kvorum.testing.Await;
 import io.grpc.CallOptions;
@@ -42,6 +43,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAccumulator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -289,42 +291,32 @@ class MemoryCeilingTest {
     }
     watches.forEach(watch -> watch.call.request(1));
     MemoryBudget memory = server.member().memory();
-    long most = 0;
+    LongAccumulator most = new LongAccumulator(Math::max, 0);
     watches.forEach(watch -> watch.next.orTimeout(60, TimeUnit.SECONDS));
     while (!watches.stream().allMatch(watch -> watch.next.isDone())) {
-      most = Math.max(most, memory.usedBytes());
+      server.member().watches().queuedBytes(most::accumulate);
       Await.pause(SAMPLE_NANOS);
     }
     for (Watch watch : watches) {
       assertThat(watch.next.get()).isEqualTo(KEYS + 2);
     }
-    assertThat(most).as("bytes held").isLessThan(BUDGET_BYTES / 4 + SLACK_BYTES);
+    assertThat(most.get()).as("bytes held").isLessThan(memory.share(Part.OVERDRAFT) / 4 * 5 + SLACK_BYTES);
   }
 
   @Test
-  void watchersThatDoNotReadMakeRoomForThoseThatDo() throws Exception {
-    stop();
-    start("hasty", TimeUnit.SECONDS.toNanos(1));
+  void watchersThatDoNotReadDelayNoOtherAndKeepTheirStreams() throws Exception {
     List<Watch> idle = new ArrayList<>();
-    for (int i = 0; i < 8; i++) {
+    for (int i = 0; i < 24; i++) {
       idle.add(new Watch(channel(), 2));
     }
-    Await.until("the idle watchers hold the memory", () -> server.member().watches().isShortOfMemory());
+    Await.until("events wait for the idle watchers", () -> server.member().watches().pendingEvents() > 0);
     Watch reader = new Watch(channel(), 2);
     reader.call.request(1);
     assertThat(reader.next.get(60, TimeUnit.SECONDS)).isEqualTo(KEYS + 2);
-    int cut = 0;
     for (Watch watch : idle) {
-      watch.call.request(1); // gRPC tells of the end behind what has come before
-      try {
-        assertThat(watch.next.get(60, TimeUnit.SECONDS)).isEqualTo(KEYS + 2);
-      } catch (java.util.concurrent.ExecutionException ended) {
-        assertThat(((StatusRuntimeException) ended.getCause()).getStatus().getCode())
-            .isEqualTo(Status.Code.UNAVAILABLE);
-        cut++;
-      }
+      watch.call.request(1);
+      assertThat(watch.next.get(60, TimeUnit.SECONDS)).isEqualTo(KEYS + 2);
     }
-    assertThat(cut).isPositive();
   }
 
   private static void refused(Runnable call) {

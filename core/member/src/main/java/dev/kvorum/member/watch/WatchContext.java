@@ -19,6 +19,13 @@ record WatchContext(
     Failpoints failpoints,
     Supplier<KvView> views,
     WatchResponses responses,
-    WatchBudget room,
+    WatchMemory memory,
     WatchMetrics metrics,
-    BatchSizes batches) {}
+    BatchSizes batches) {
+  private static final int PIECE_BYTES_PER_CHANGE = 256;
+
+  /// The smallest window of the history, and the unit for the pieces of a large revision.
+  int pieceBytes() {
+    return Math.max(1, batches.changesHeld() * PIECE_BYTES_PER_CHANGE);
+  }
+}

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.kvorum.api.etcdserverpb.CompactionRequest;
 import dev.kvorum.api.etcdserverpb.DeleteRangeRequest;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
@@ -18,6 +19,7 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.peer.NoLinks;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.Protection;
 import dev.kvorum.node.Node;
 import dev.kvorum.node.NodeEnvironment;
 import dev.kvorum.node.NodeSettings;
@@ -159,10 +161,48 @@ class WatchCallTest {
     assertThat(call.events).filteredOn(seen -> seen.startsWith("start")).hasSize(1);
   }
 
+  /// Lets the client take one message or chunk.
+  private String readOne() {
+    int before = call.events.size();
+    call.readyUntilSend = true;
+    call.ready = true;
+    listener.onReady();
+    Await.until(
+        "a message or a chunk",
+        () -> {
+          call.runTasks();
+          return call.events.size() > before;
+        });
+    return call.events.getLast();
+  }
+
   @Test
-  void aClientThatDoesNotReadALargeRevisionLosesItsConnection() {
-    call.ready = false;
+  void theChunkOfASlowClientCountsAsItsConnectionAndIsSmallerWhenThatMemoryIsShort() {
     create(deleteSixMegabytes());
+    assertThat(readOne()).startsWith("message");
+    readOne(); // the first piece is a chunk and the fields before the events
+    readOne();
+    assertThat(readOne()).isEqualTo("chunk 16384");
+    long withChunk = memory.connectionBytes();
+
+    long others = memory.plan().connectionBytesMax() / 2;
+    memory.countConnection(others);
+    assertThat(readOne()).isEqualTo("chunk 1024");
+    assertThat(memory.connectionBytes() - others).isEqualTo(withChunk - 16_384);
+  }
+
+  @Test
+  void aClientThatDoesNotReadALargeRevisionLosesItsConnectionOnlyAfterACompaction() {
+    call.ready = false;
+    long deletion = deleteSixMegabytes();
+    create(deletion);
+    Await.until("the revision is queued", () -> node.member().watches().pendingEvents() > 0);
+    call.runTasks();
+    call.fireTimers();
+    call.fireTimers();
+    assertThat(call.events).isEmpty();
+
+    write("Compact", CompactionRequest.newBuilder().setRevision(deletion).build());
     Await.until(
         "the end of the call",
         () -> {
@@ -171,5 +211,6 @@ class WatchCallTest {
           return !call.events.isEmpty();
         });
     assertThat(call.events).containsExactly("close connection");
+    assertThat(memory.actions(Protection.DISCONNECT)).isOne();
   }
 }

@@ -29,6 +29,7 @@ final class StreamOutput {
   private boolean ending;
   private boolean complete;
   private volatile boolean full;
+  private int queueBytesMax = QUEUE_BYTES_MAX;
 
   StreamOutput(Http2Stream stream, Flusher flusher, int windowBytes) {
     this.stream = stream;
@@ -36,6 +37,10 @@ final class StreamOutput {
     this.frames = flusher.frames;
     this.scheduler = flusher.scheduler;
     this.windowBytes = windowBytes;
+  }
+
+  void keepQueueShort() {
+    queueBytesMax = 1;
   }
 
   boolean isWritable() {
@@ -87,8 +92,9 @@ final class StreamOutput {
       queue = new SendQueue();
     }
     queue.add(Encoded.wrap(prefix));
-    queue.add(data);
-    full = queue.sizeBytes() >= QUEUE_BYTES_MAX;
+    boolean copies = queueBytesMax == 1 && data.size() <= FrameWriter.PAYLOAD_BYTES_MAX; // it may be part of more
+    queue.add(copies ? Encoded.wrap(data.toByteArray()) : data);
+    full = queue.sizeBytes() >= queueBytesMax;
     awaitTurn();
   }
 
@@ -153,7 +159,7 @@ final class StreamOutput {
   }
 
   private void afterSending(SendQueue data) {
-    if (full && data.sizeBytes() < QUEUE_BYTES_MAX) {
+    if (full && data.sizeBytes() < queueBytesMax) {
       full = false;
       stream.becameWritable();
     }
