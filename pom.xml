@@ -66,7 +66,7 @@
 
   <properties>
     <!-- Kvorum's version. dist/release drops the suffix, and VersionTest lists the files that quote it. -->
-    <revision>1.0.0</revision>
+    <revision>1.1.0-SNAPSHOT</revision>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>

@@ -11,7 +11,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <kvorum.version>1.0.0</kvorum.version>
+    <kvorum.version>1.1.0-SNAPSHOT</kvorum.version>
     <junit.version>6.1.3</junit.version>
     <!-- The application's own choices, as is jetcd's gRPC. Kvorum is built with other versions. See README.md. -->
     <netty.version>4.2.15.Final</netty.version>

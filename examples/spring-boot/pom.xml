@@ -15,7 +15,7 @@
   <description>A Spring Boot application that takes its configuration and a lock from etcd.</description>
 
   <properties>
-    <kvorum.version>1.0.0</kvorum.version>
+    <kvorum.version>1.1.0-SNAPSHOT</kvorum.version>
   </properties>
 
   <dependencies>

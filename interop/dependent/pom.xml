@@ -6,7 +6,7 @@
   <!-- No parent: a user's project does not inherit our dependencyManagement. -->
   <groupId>dev.kvorum</groupId>
   <artifactId>dependent</artifactId>
-  <version>1.0.0</version>
+  <version>1.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <description>A user's project whose only dependency is the server.</description>
 

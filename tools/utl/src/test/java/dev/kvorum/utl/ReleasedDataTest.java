@@ -58,8 +58,11 @@ class ReleasedDataTest {
       unpack(archive, root);
       SampleBackup backup = new SampleBackup(root.resolve("backup"), key.toString());
 
-      assertThat(backup.run("verify").out()).contains("is intact up to");
-      assertThat(backup.restore(root.resolve("data")).status()).isZero();
+      Path history = archive.resolveSibling("history");
+      Object[] timeline =
+          Files.exists(history) ? new Object[] {"--history", Files.readString(history).strip()} : new Object[0];
+      assertThat(backup.run("verify", timeline).out()).contains("is intact up to");
+      assertThat(backup.restore(root.resolve("data"), timeline).status()).isZero();
 
       assertThat(Files.readString(archive.resolveSibling("backup.json")))
           .contains(keysAsJson(root.resolve("data/member/snap/db")));
