@@ -17,7 +17,9 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -151,6 +153,29 @@ class SlowReadersTest {
       assertThat(response.endsWith("\"count\":\"8\"}")).isTrue();
       for (int i = 0; i < KEYS; i++) {
         assertThat(response.contains(Base64.getEncoder().encodeToString(value(i)))).as("value " + i).isTrue();
+      }
+    }
+    assertThat(memory.closedConnections()).isZero();
+  }
+
+  @Test
+  void unreadJsonWatchesOfSeveralBudgetsDelayNoOtherAndGetTheirEvents() throws Exception {
+    String create = "{\"create_request\":{\"key\":\"aw==\",\"range_end\":\"bA==\",\"start_revision\":2}}";
+    for (int i = 0; i < 30; i++) {
+      post("/v3/watch", create);
+    }
+    Await.until("output is spilled", () -> memory.actions(Protection.SPILL) > 0);
+    post("/v3/watch", create);
+
+    for (Socket each : sockets.reversed()) {
+      BufferedReader lines =
+          new BufferedReader(new InputStreamReader(each.getInputStream(), StandardCharsets.US_ASCII));
+      String line = "";
+      for (int i = 0; i < KEYS; i++) {
+        String value = Base64.getEncoder().encodeToString(value(i));
+        while (!line.contains(value)) {
+          line = lines.readLine();
+        }
       }
     }
     assertThat(memory.closedConnections()).isZero();

@@ -240,20 +240,22 @@ class IncidentsTest {
 
   @Test
   void aFloodOfWrites() {
-    Kvorum server = Kvorum.start();
+    Kvorum server = Kvorum.builder().memoryBytes(64 << 20).start();
     try (Etcdctl tool = new Etcdctl(server);
         Etcd client = Etcd.connect(Settings.of(tool.endpoint()))) {
       server.leader().slowDisk(Duration.ofMillis(500));
-      Put put = Put.of("key", "v".repeat(60_000));
-      IntStream.range(0, 16).mapToObj(i -> client.keys().submit(put)).toList().forEach(CompletableFuture::join);
+      Put put = Put.of("key", "v".repeat(1_000_000));
+      IntStream.range(0, 20).mapToObj(i -> client.keys().submit(put)).toList().forEach(CompletableFuture::join);
       server.leader().slowDisk(Duration.ZERO);
 
       assertThat(tool.run("doctor" + ANY_DISK).out())
           .startsWith("WARNING client-delayed: ")
-          .contains("the client \"127.0.0.1\" for room in the log");
-      assertThat(tool.run("top").out()).containsPattern("0  log  127.0.0.1  127.0.0.1:\\d+ \\(100%\\)");
+          .contains("the client \"127.0.0.1\" for memory");
+      assertThat(tool.run("top").out())
+          .containsPattern("Protections since the start: request_wait \\d+, spill \\d+")
+          .containsPattern("0  memory  127.0.0.1  127.0.0.1:\\d+ \\(100%\\)");
       assertThat(tool.run("top -w json").out())
-          .contains("\"delays\":[{\"client\":\"127.0.0.1\",\"resource\":\"log\",\"total\":{\"delayed\":");
+          .contains("\"delays\":[{\"client\":\"127.0.0.1\",\"resource\":\"memory\",\"total\":{\"delayed\":");
     }
   }
 

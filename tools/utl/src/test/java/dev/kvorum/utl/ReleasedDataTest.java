@@ -44,7 +44,9 @@ class ReleasedDataTest {
       assertThat(Run.of("defrag", "--data-dir", data).status()).isZero();
       assertThat(Run.of("hashkv", db).out()).isEqualTo(hash);
       if (archive.endsWith("clean.tar.xz")) { // of a killed one some keys are in the log alone
-        assertThat(Run.of("snapshot", "status", db, "-w=json").out()).contains("\"totalKey\":" + keys(archive) + ",");
+        // As in etcd, the empty record with which a restore has raised the revision counts as a key.
+        int total = Integer.parseInt(keys(archive)) + (Files.exists(data.resolve("member/succession")) ? 1 : 0);
+        assertThat(Run.of("snapshot", "status", db, "-w=json").out()).contains("\"totalKey\":" + total + ",");
       }
     }
   }

@@ -26,7 +26,7 @@ final class Availability {
   private static final int PAUSE_ELECTIONS_MAX = 160;
 
   /// How long new streams are refused. A client with several endpoints reconnects to this member at once, and picks the
-  /// members in turn for its next stream: Go's watch after 1 ms, Go's renewals and jetcd every 500 ms.
+  /// members in turn for its next stream: Go's watch after 1 ms, Go's renewals every 500 ms.
   private static final long SEND_AWAY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final int electionTicks;

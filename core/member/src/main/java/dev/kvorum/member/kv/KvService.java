@@ -103,6 +103,11 @@ public final class KvService {
         refuse);
   }
 
+  /// Where all responses of the member wait for memory.
+  public AnswerMemory answers() {
+    return answers;
+  }
+
   /// Large ranges being answered in pieces; for metrics.
   public int largeReadsRunning() {
     return largeAnswers.runningCount();

@@ -9,6 +9,7 @@ import dev.kvorum.inspect.activity.ActivityRecorder;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.RpcTable;
 import dev.kvorum.member.metrics.MetricsRegistry;
+import dev.kvorum.member.read.AnswerMemory;
 import dev.kvorum.member.request.ClientId;
 import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.MemoryBudget;
@@ -51,6 +52,7 @@ public final class RpcDispatcher implements CallHandler {
   private final Map<String, Route> routes = new HashMap<>();
   private final CallServices services;
   private final MemoryBudget memory;
+  private final AnswerMemory answers;
   private final OutageHandler outages;
   private final CallHandler clusterCommands;
 
@@ -73,6 +75,7 @@ public final class RpcDispatcher implements CallHandler {
             new RequestMemory(member.fairness(), member.config().requestTimeoutNanos()),
             limits.maxRequestBytes() + REQUEST_OVERHEAD_BYTES, limits.stallNanos());
     this.memory = member.memory();
+    this.answers = member.kv().answers();
     HealthService health = new HealthService();
     this.outages = new OutageHandler(member::serving, health, services.streams(), registry);
     RpcTable.of(member).forEach(this::add);
@@ -95,8 +98,7 @@ public final class RpcDispatcher implements CallHandler {
       case Rpc.Stream<Q> stream -> addServerStream(rpc.name(), rpc.parse(), stream::call);
       case Rpc.Watch watch -> {
         Endpoint<WatchRequest> endpoint = endpoint(watch.name(), Type.BIDI_STREAM, watch.parse());
-        JsonWatchMemory json = new JsonWatchMemory(memory());
-        route(endpoint, call -> new WatchCall(call, endpoint, watch, memory(), json));
+        route(endpoint, call -> new WatchCall(call, endpoint, watch, memory(), answers));
       }
     }
   }

@@ -66,6 +66,7 @@ abstract class ServedCall<Q> implements CallListener {
     ClientId client = endpoint.method().memoryClient(caller.client()); // the user is not known yet
     if (endpoint.method().isLongLived()) {
       call.account().countAsStream(client);
+      caller.lifetime().countFor(services.requests().shares().open(client));
     } else {
       call.account().mayWaitIn(services.requests(), client);
     }

@@ -6,6 +6,7 @@ import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.env.Cancellable;
+import dev.kvorum.member.read.AnswerMemory;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.Protection;
 import dev.kvorum.member.rpc.Rpc;
@@ -21,8 +22,8 @@ import org.slf4j.LoggerFactory;
 /// One watch stream. It passes requests to its [WatchSession], and sends the session's responses as fast as the client
 /// reads them.
 ///
-/// A slow client keeps its connection, unless it holds what the store cannot replace: a compacted response, or the JSON
-/// of a large one. Clients treat a closed connection as "unavailable", and resume their watches.
+/// A slow client keeps its connection, unless it holds a compacted response, which the store cannot replace. Clients
+/// treat a closed connection as "unavailable", and resume their watches.
 final class WatchCall extends ServedCall<WatchRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(WatchCall.class);
 
@@ -32,8 +33,8 @@ final class WatchCall extends ServedCall<WatchRequest> {
   /// The chunks while half of the connections' memory is in use. The charge of the call covers one of them.
   private static final int SMALL_CHUNK_BYTES = 1024;
 
-  /// How long the JSON of a response may stay unread while other responses wait for its memory.
-  private static final long JSON_STALL_NANOS = TimeUnit.SECONDS.toNanos(2);
+  /// A larger response is charged like that of a read while it is JSON, because the gateway holds it whole.
+  private static final int UNCHARGED_JSON_BYTES_MAX = 4 * 1024;
 
   private static final long PREPARE_RESUME_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -55,8 +56,7 @@ final class WatchCall extends ServedCall<WatchRequest> {
   private final Rpc.Watch watch;
   private final MemoryBudget memory;
   private final StallTimer stalls;
-  private final JsonWatchMemory.Claim json;
-  private final StallTimer jsonStalls;
+  private final AnswerMemory answers;
   private final AtomicBoolean drainQueued = new AtomicBoolean();
   /// Null if the call was rejected at its start.
   private @Nullable WatchSession session;
@@ -64,6 +64,7 @@ final class WatchCall extends ServedCall<WatchRequest> {
   /// memory of connections.
   private int sentBytes;
   private int countedBytes;
+  private boolean awaitsMemory;
   private long creates;
   private @Nullable Cancellable createRetry;
   /// Whether a request has been asked for and has not been handled yet.
@@ -71,13 +72,12 @@ final class WatchCall extends ServedCall<WatchRequest> {
   /// Ends the stream of a client that is sent away.
   private Runnable whenDrained = () -> {};
 
-  WatchCall(Call call, Endpoint<WatchRequest> endpoint, Rpc.Watch watch, MemoryBudget memory, JsonWatchMemory shared) {
+  WatchCall(Call call, Endpoint<WatchRequest> endpoint, Rpc.Watch watch, MemoryBudget memory, AnswerMemory answers) {
     super(call, endpoint);
     this.watch = watch;
     this.memory = memory;
     this.stalls = new StallTimer(call, services.stallNanos(), this::stalled);
-    this.json = shared.new Claim(this::queueDrain);
-    this.jsonStalls = new StallTimer(call, JSON_STALL_NANOS, this::jsonStalled);
+    this.answers = answers;
   }
 
   @Override
@@ -171,10 +171,9 @@ final class WatchCall extends ServedCall<WatchRequest> {
     while (session != null && !hasEnded() && call.isReady()) {
       stalls.progress();
       if (sentBytes > 0) {
-        jsonStalls.progress();
         releaseSent();
       }
-      if (!call.acceptsByteChunks() && !json.takeOrAwait(session.nextBytes())) {
+      if (!call.acceptsByteChunks() && !tryChargeJson(session.nextBytes())) {
         break;
       }
       // The session sets its status after it has queued its last response, so the status is read before the poll.
@@ -182,7 +181,7 @@ final class WatchCall extends ServedCall<WatchRequest> {
       boolean isInMessage = session.missingBytes() > 0;
       Encoded next = session.poll(chunkBytes());
       if (next == null) {
-        json.release();
+        caller.lifetime().refundAnswer();
         if (session.isEmpty()) {
           drained(status);
         }
@@ -196,6 +195,19 @@ final class WatchCall extends ServedCall<WatchRequest> {
     readIfRoom();
   }
 
+  /// @return false if the stream is drained again after a wait
+  private boolean tryChargeJson(int bytes) {
+    if (!awaitsMemory && bytes > UNCHARGED_JSON_BYTES_MAX) {
+      awaitsMemory = !answers.tryChargeChunk(caller, bytes, this::memoryGranted, this::refuse);
+    }
+    return !awaitsMemory;
+  }
+
+  private void memoryGranted() {
+    awaitsMemory = false;
+    drain();
+  }
+
   private int chunkBytes() {
     if (!call.acceptsByteChunks()) {
       return Integer.MAX_VALUE;
@@ -206,9 +218,7 @@ final class WatchCall extends ServedCall<WatchRequest> {
 
   private void awaitClient() {
     stalls.start();
-    if (!call.acceptsByteChunks()) {
-      jsonStalls.start();
-    } else if (countedBytes == 0 && sentBytes > SMALL_CHUNK_BYTES && !hasEnded()) {
+    if (call.acceptsByteChunks() && countedBytes == 0 && sentBytes > SMALL_CHUNK_BYTES && !hasEnded()) {
       countedBytes = sentBytes;
       memory.countConnection(countedBytes);
     }
@@ -216,7 +226,7 @@ final class WatchCall extends ServedCall<WatchRequest> {
 
   private void releaseSent() {
     sentBytes = 0;
-    json.release();
+    caller.lifetime().refundAnswer();
     if (countedBytes > 0) {
       memory.countConnection(-countedBytes);
       countedBytes = 0;
@@ -246,13 +256,6 @@ final class WatchCall extends ServedCall<WatchRequest> {
   private void stalled() {
     if (session != null && session.keepsOldView()) {
       disconnect("the db pages of a compacted response");
-    }
-  }
-
-  private void jsonStalled() {
-    if (json.delaysOthers()) {
-      json.release();
-      disconnect("the JSON of a large response");
     }
   }
 
@@ -300,7 +303,6 @@ final class WatchCall extends ServedCall<WatchRequest> {
   void release(boolean cancelled) {
     closeSession();
     stalls.stop();
-    jsonStalls.stop();
     releaseSent();
   }
 

@@ -59,7 +59,7 @@ public abstract class AbandonedRequests {
   }
 
   static Stream<Arguments> table() {
-    return Stream.of(WaitingPlace.values()).flatMap(place -> place.groups().map(rpcs -> Arguments.of(place, rpcs)));
+    return Stream.of(WaitingPlace.values()).map(place -> Arguments.of(place, place.rpcs()));
   }
 
   @ParameterizedTest(name = "{0}")

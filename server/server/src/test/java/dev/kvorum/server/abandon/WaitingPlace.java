@@ -19,6 +19,7 @@ import dev.kvorum.api.v3lockpb.V3LockProto;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.quota.PrefixQuota;
 import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.MemoryPlan.Part;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.server.abandon.Transport.Rpc;
 import dev.kvorum.state.RequestCodec;
@@ -38,7 +39,7 @@ enum WaitingPlace {
   TOKEN_CATCH_UP,
   QUOTA_CHECK,
   NO_LEADER,
-  FULL_WINDOW,
+  FULL_BACKLOG,
   IN_RAFT,
   LOCK_IN_RAFT,
   READ_INDEX,
@@ -59,9 +60,6 @@ enum WaitingPlace {
 
   private static final int LEASES = 32;
 
-  /// The calls of so many RPCs, on all transports, fit into the window of proposals.
-  private static final int GROUP_IN_RAFT = 6;
-
   /// The proxy would join equal requests of these methods.
   private static final Map<String, String> STREAM_REQUESTS =
       Map.of("etcdserverpb.Watch/Watch", "create_request { key: '%d' }", "etcdserverpb.Lease/LeaseKeepAlive", "ID: %d");
@@ -72,7 +70,7 @@ enum WaitingPlace {
           .flatMap(service -> service.getMethods().stream())
           .collect(Collectors.toMap(one -> one.getService().getFullName() + "/" + one.getName(), one -> one));
 
-  /// Makes the requests of [#groups] wait.
+  /// Makes the requests of [#rpcs] wait.
   void prepare(TwoMembers cluster) throws Exception {
     switch (this) {
       case TOKEN_CATCH_UP, IN_RAFT, READ_INDEX -> cluster.leaderLoops.stall("raft");
@@ -86,10 +84,12 @@ enum WaitingPlace {
         cluster.leader().maintenance().moveLeader(move, Caller.LOCAL, Reply.of(done -> {}, why -> {}));
         TwoMembers.await("the follower has no leader", () -> !cluster.follower().hasLeader());
       }
-      case FULL_WINDOW -> {
+      case FULL_BACKLOG -> {
         cluster.leaderLoops.stall("raft");
-        Request.Put put = Request.Put.of(Bytes.utf8("o"), Bytes.EMPTY);
-        cluster.occupy(250, (caller, reply) -> cluster.follower().kv().put(put, caller, reply));
+        // Small puts may fill all the memory for forwarded writes, and the empty ones leave no gap.
+        long bytes = cluster.follower().memory().share(Part.PEERS);
+        occupyWithPuts(cluster, 4_000, (int) (bytes / 4_000));
+        occupyWithPuts(cluster, 0, 500);
       }
       case LOCK_IN_RAFT, LEASE_CALL_TO_THE_LEADER -> {
         grantLeases(cluster);
@@ -124,20 +124,13 @@ enum WaitingPlace {
     }
   }
 
-  /// The RPCs in groups that can wait here at the same time. Each call gets a different number from 1 on.
-  Stream<List<IntFunction<Rpc>>> groups() {
-    return this == IN_RAFT
-        ? Stream.iterate(0, from -> from < otherWrites().size(), from -> from + GROUP_IN_RAFT)
-            .map(from -> with(rpcs(), otherWrites().stream().skip(from).limit(GROUP_IN_RAFT).toList()))
-        : Stream.of(rpcs());
-  }
-
-  private List<IntFunction<Rpc>> rpcs() {
+  /// The RPCs that can wait here. Each call gets a different number from 1 on.
+  List<IntFunction<Rpc>> rpcs() {
     List<IntFunction<Rpc>> puts = List.of(n -> rpc("KV/Put", put(n)), n -> rpc("KV/Txn", txn(put(n))));
     return switch (this) {
       case TOKEN_CATCH_UP -> with(puts, withLogin()).stream().map(WaitingPlace::withNewerToken).toList();
-      case QUOTA_CHECK, IN_RAFT -> puts;
-      case NO_LEADER, FULL_WINDOW -> with(puts, otherWrites());
+      case QUOTA_CHECK -> puts;
+      case NO_LEADER, FULL_BACKLOG, IN_RAFT -> with(puts, otherWrites());
       case READ_INDEX, APPLY ->
           with(
               reads(false),
@@ -264,6 +257,11 @@ enum WaitingPlace {
         IntStream.range(0, 2_100).<Request.Op>mapToObj(i -> Request.Put.of(Bytes.utf8("r" + i), Bytes.EMPTY)).toList();
     Request.Txn txn = new Request.Txn(List.of(), puts, List.of());
     TwoMembers.call((caller, reply) -> cluster.follower().kv().txn(txn, caller, reply));
+  }
+
+  private static void occupyWithPuts(TwoMembers cluster, int valueBytes, int count) throws Exception {
+    Request.Put put = Request.Put.of(Bytes.utf8("o"), Bytes.wrap(new byte[valueBytes]));
+    cluster.occupy(count, (caller, reply) -> cluster.follower().kv().put(put, caller, reply));
   }
 
   private static void occupyWithReads(TwoMembers cluster, int keys, int valueBytes, int reads) throws Exception {

@@ -4,6 +4,7 @@ import static dev.kvorum.sim.cluster.Stage.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
+import dev.kvorum.member.consensus.LeaderTransfers;
 import dev.kvorum.sim.client.KvClient;
 import dev.kvorum.sim.model.Answer;
 import dev.kvorum.state.request.Request;
@@ -36,7 +37,9 @@ class CheckpointTest {
       return;
     }
     Node heir = cluster.nodes().stream().filter(node -> node != cluster.leader()).findFirst().orElseThrow();
-    stage.moveLeaderTo(heir);
+    Node leader = Objects.requireNonNull(cluster.leader());
+    HealingStage.memberOf(leader).transfers().transferTo(heir.id(), LeaderTransfers.Ttls.REMAINING, () -> {}, _ -> {});
+    assertThat(stage.within(SECOND, () -> Stage.leads(heir))).isTrue();
   }
 
   private boolean isThere(int atSeconds) {
@@ -55,7 +58,7 @@ class CheckpointTest {
 
   /// The checkpoint alone, which is 10 s old, would keep the lease for longer.
   @Test
-  void aPlannedTransferPassesOnLessTimeThanTheLastCheckpoint() {
+  void aTransferOfThePlacementPassesOnLessTimeThanTheLastCheckpoint() {
     play(true, true);
     assertThat(isThere(399)).isTrue();
     assertThat(isThere(405)).isFalse();
