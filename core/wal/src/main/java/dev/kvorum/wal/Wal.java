@@ -43,9 +43,10 @@ public final class Wal implements AutoCloseable {
 
   private static final int PAGE_BYTES = 4096;
 
-  /// More than this is never gathered for one sync, but for a single entry. Opening counts on it: see
-  /// [WalOpening].
+  /// See [#unsyncedBytesMax].
   static final long UNSYNCED_BYTES_MAX = 16 << 20;
+
+  private static final int UNSYNCED_LARGE_ENTRIES_MAX = 64;
 
   /// What a log held when it was opened.
   ///
@@ -155,12 +156,18 @@ public final class Wal implements AutoCloseable {
           + Long.toUnsignedString(lastIndex));
     }
     long unsynced = writer.offset() - syncedTo;
-    if (unsynced > 0 && unsynced + entry.data().size() > UNSYNCED_BYTES_MAX) {
+    if (unsynced > 0 && unsynced + entry.data().size() > unsyncedBytesMax(entry.data().size())) {
       flushAndSync();
     }
     writer.entry(entry);
     lastIndex = entry.index();
     needsSync = true;
+  }
+
+  /// The most that is gathered for one sync, up to an entry of that size. [WalOpening] writes as much again at each
+  /// start, so the limit is higher only for large entries, whose bursts would otherwise need many syncs.
+  static long unsyncedBytesMax(long entryBytes) {
+    return Math.max(UNSYNCED_BYTES_MAX, UNSYNCED_LARGE_ENTRIES_MAX * entryBytes);
   }
 
   private void appendState(HardState state) throws IOException {

@@ -207,7 +207,7 @@ public final class WalOpening implements AutoCloseable {
   }
 
   private static void rewriteTail(DiskFile last, long offset, long longestFrame) throws IOException {
-    long from = Math.max(0, offset - Wal.UNSYNCED_BYTES_MAX - longestFrame) / PAGE_SIZE * PAGE_SIZE;
+    long from = Math.max(0, offset - Wal.unsyncedBytesMax(longestFrame) - longestFrame) / PAGE_SIZE * PAGE_SIZE;
     ByteBuffer buffer = ByteBuffer.allocateDirect((int) Math.clamp(offset - from, 1, COPY_BYTES));
     for (long at = from; at < offset; ) {
       buffer.clear().limit((int) Math.min(buffer.capacity(), offset - at));

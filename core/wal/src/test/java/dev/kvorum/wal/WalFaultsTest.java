@@ -205,12 +205,20 @@ class WalFaultsTest {
 
   @Test
   void whatAFailedSyncLeftInMemoryIsWrittenAgainBeforeItIsBelieved() throws Exception {
+    failSyncAndOpen(WalTest.entries(1, 1, 5, 300));
+  }
+
+  @Test
+  void largeEntriesShareOneSyncBeyondTheUsualLimitAndAreAllWrittenAgain() throws Exception {
+    failSyncAndOpen(WalTest.entries(1, 1, 24, 1_000_000));
+  }
+
+  private static void failSyncAndOpen(List<Entry> entries) throws Exception {
     SimDisk disk = LogLife.newDisk();
     disk.record();
-    List<Entry> entries = WalTest.entries(1, 1, 5, 300);
     Wal wal = create(disk, OPTIONS);
-    wal.append(HardState.EMPTY, entries);
     disk.faults(Faults.all(OperationKind.SYNC, Fault.IO_ERROR));
+    wal.append(HardState.EMPTY, entries);
     assertThatExceptionOfType(IOException.class).isThrownBy(wal::sync);
     disk.faults(Faults.NONE);
     disk.kill();

@@ -245,7 +245,7 @@ class IncidentsTest {
         Etcd client = Etcd.connect(Settings.of(tool.endpoint()))) {
       server.leader().slowDisk(Duration.ofMillis(500));
       Put put = Put.of("key", "v".repeat(1_000_000));
-      IntStream.range(0, 20).mapToObj(i -> client.keys().submit(put)).toList().forEach(CompletableFuture::join);
+      IntStream.range(0, 8).mapToObj(i -> client.keys().submit(put)).toList().forEach(CompletableFuture::join);
       server.leader().slowDisk(Duration.ZERO);
 
       assertThat(tool.run("doctor" + ANY_DISK).out())

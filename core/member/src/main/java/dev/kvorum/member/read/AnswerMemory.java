@@ -59,7 +59,7 @@ public final class AnswerMemory {
     if (bytes <= Math.max(SMALL_BYTES, reserved + reserved / 8)) {
       return true;
     }
-    if (lifetime.hasRoomForAnswer(bytes - reserved)) {
+    if (lifetime.hasRoomFor(bytes - reserved)) {
       lifetime.chargeAnswer(bytes, () -> {});
       return true;
     }

@@ -87,15 +87,15 @@ public final class Lifetime {
     ofClient.add(chargedBytes.get());
   }
 
-  /// Whether `bytes` more of a request may be charged without a wait. That is so up to half of the budget, or up to
-  /// seven eighths for a quiet connection.
-  public boolean hasRoomForRequest(long bytes) {
-    return hasRoom(bytes, 7);
+  /// Whether `bytes` more may be charged without a wait. That is so up to half of the budget, or up to three quarters
+  /// for a quiet connection. With what the gates give out, that leaves room for small requests.
+  public boolean hasRoomFor(long bytes) {
+    return hasRoom(bytes, 6);
   }
 
-  /// The same for a response, up to three quarters. With the waiting responses, that leaves room for new calls.
-  public boolean hasRoomForAnswer(long bytes) {
-    return hasRoom(bytes, 6);
+  /// The same for a small request, up to seven eighths.
+  public boolean hasRoomForSmall(long bytes) {
+    return hasRoom(bytes, 7);
   }
 
   private boolean hasRoom(long bytes, int quietEighths) {

@@ -22,7 +22,7 @@ class MemorySharesTest {
     while (true) {
       Lifetime call = new Lifetime(budget, 1);
       call.countFor(shares.open(new ClientId(client, connection)));
-      if (!call.hasRoomForRequest(callBytes)) {
+      if (!call.hasRoomForSmall(callBytes)) {
         return budget.usedBytes() - before;
       }
       call.charge(callBytes);

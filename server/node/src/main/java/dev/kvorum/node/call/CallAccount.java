@@ -42,6 +42,8 @@ public final class CallAccount {
   /// Lets the next request out of the queue. Null unless this one has come through it.
   private @Nullable Runnable leaveQueue;
 
+  /// Whether it is decided where the fixed charge counts.
+  private boolean isChecked;
   private boolean countsAsConnection;
   private boolean isWaitForbidden;
   private boolean isWaiting;
@@ -61,7 +63,17 @@ public final class CallAccount {
     this.budget = budget;
     this.lifetime = new Lifetime(budget, answerCopies);
     this.fixedBytes = CALL_BYTES + headerBytes;
-    exhausted = !lifetime.tryCharge(fixedBytes, false);
+    lifetime.charge(fixedBytes);
+  }
+
+  /// Refuses a new call that can neither wait nor count as a connection, if the budget is full.
+  private void checkFixedCharge() {
+    if (!isChecked && budget.usedBytes() > budget.limitBytes()) {
+      lifetime.refund(fixedBytes);
+      budget.countShortage();
+      exhausted = true;
+    }
+    isChecked = true;
   }
 
   public Lifetime lifetime() {
@@ -71,6 +83,7 @@ public final class CallAccount {
   /// Makes a new call one that lasts as long as its client wants: see [MemoryBudget#tryOpenStream].
   void countAsStream(ClientId owner) {
     client = owner;
+    isChecked = true;
     exhausted = !tryCountAsConnection();
     if (exhausted) {
       budget.countRefusal();
@@ -80,7 +93,7 @@ public final class CallAccount {
   private boolean tryCountAsConnection() {
     if (!countsAsConnection && budget.tryOpenStream(client, fixedBytes)) {
       countsAsConnection = true;
-      lifetime.refund(exhausted ? 0 : fixedBytes);
+      lifetime.refund(fixedBytes);
     }
     return countsAsConnection;
   }
@@ -89,9 +102,10 @@ public final class CallAccount {
   public void mayWaitIn(RequestMemory requests, ClientId owner) {
     if (queue == null && !isWaitForbidden) {
       queue = requests;
+      isChecked = true;
       client = owner;
       lifetime.countFor(requests.shares().open(owner));
-      if (exhausted || !lifetime.hasRoomForRequest(0)) {
+      if (!lifetime.hasRoomForSmall(0)) {
         beginWait();
       }
     }
@@ -112,7 +126,6 @@ public final class CallAccount {
       return;
     }
     if (tryCountAsConnection()) {
-      exhausted = false;
       isWaiting = true;
       budget.count(Protection.REQUEST_WAIT);
     } else {
@@ -181,6 +194,7 @@ public final class CallAccount {
   /// Sets the action for when the budget has no room for a request. It runs at once if there was no room for the call.
   public void onExhausted(Runnable reject) {
     onExhausted = reject;
+    checkFixedCharge();
     if (exhausted) {
       reject.run();
     }
@@ -207,13 +221,16 @@ public final class CallAccount {
   ///
   /// @return false if the request is refused; the transport then discards it
   public boolean requestGrewTo(long bytes) {
+    checkFixedCharge();
     long due = costOfRequest(bytes) - chargedForRequest;
     if (exhausted || due <= 0 || countsAsConnection && bytes <= KEPT_BYTES) {
       return !exhausted;
     }
-    if (mayWait() && costOfRequest(bytes) < budget.limitBytes() && (isWaiting || !lifetime.hasRoomForRequest(due))) {
+    boolean isLarge = bytes > LARGE_MESSAGE_BYTES;
+    boolean hasRoom = !isWaiting && (isLarge ? lifetime.hasRoomFor(due) : lifetime.hasRoomForSmall(due));
+    if (!hasRoom && mayWait() && costOfRequest(bytes) < budget.limitBytes()) {
       beginWait();
-    } else if (!isClosed && lifetime.tryCharge(due, bytes > LARGE_MESSAGE_BYTES)) {
+    } else if (!isClosed && lifetime.tryCharge(due, isLarge)) {
       chargedForRequest += due;
     } else {
       exhaust();
