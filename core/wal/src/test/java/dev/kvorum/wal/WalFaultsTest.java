@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Disks that fail: the log says so, stops, and what it had acknowledged stays.
 class WalFaultsTest {
@@ -282,8 +284,9 @@ class WalFaultsTest {
     assertThat(left.contents(kept)).containsExactly(1, 2, 3);
   }
 
-  @Test
-  void moreThanOneSyncShouldCoverIsSyncedOnTheWay() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"400, 100000, 2", "70, 1048576, 1"})
+  void moreThanOneSyncShouldCoverIsSyncedOnTheWay(int entries, int entryBytes, int expectedSyncs) throws Exception {
     SimDisk disk = LogLife.newDisk();
     Wal wal = create(disk, WalOptions.DEFAULT);
     long[] syncs = {0};
@@ -291,10 +294,10 @@ class WalFaultsTest {
       syncs[0] += kind == OperationKind.SYNC ? 1 : 0;
       return Fault.NONE;
     });
-    for (int i = 1; i <= 40; i++) {
-      wal.append(HardState.EMPTY, List.of(WalTest.entry(1, i, 1 << 20)));
+    for (int i = 1; i <= entries; i++) {
+      wal.append(HardState.EMPTY, List.of(WalTest.entry(1, i, entryBytes)));
     }
-    assertThat(syncs[0]).isEqualTo(2);
+    assertThat(syncs[0]).isEqualTo(expectedSyncs);
     wal.close();
   }
 
