@@ -5,10 +5,10 @@ final class Help {
   static final String TEXT =
       """
       usage: bench/run ROW[,ROW...]|steady|crowd|neighbours|cold|million|kubernetes|kubernetes-large [options]
-             bench/run cold-tls|pauses|restart|healing|backup|failover|replica|etcdctl [options]
+             bench/run burst|cold-tls|pauses|restart|healing|backup|failover|replica|etcdctl [options]
              bench/run page --against PATH
 
-      rows: put, txn, range, watch, lease-keepalive; all
+      rows: put, txn, range, watch, lease-keepalive; all. The output ends with Kvorum's protection actions
 
         --clients N        N closed-loop clients, on up to 100 connections
         --conns N          connections (default: the row's usual shape)
@@ -20,6 +20,15 @@ final class Help {
         --value-size N     bytes per value (default 256)
         --keys N           number of keys (default 10000)
         --with LIST        of tls, tokens: servers that are protected so (not with --members)
+
+      burst: large puts at the same moment: their time, failures, WAL syncs and Kvorum's protection actions
+
+        --puts N           in a burst (default 100)
+        --value-size N     bytes per value (default 1000000); at most 128 MiB in a burst
+        --conns LIST       numbers of connections (default: 1, and one for each put)
+        --sync LIST        milliseconds added to each sync (default 0,100); above 0 needs python3 and Linux 5.19
+        --members N        of each cluster; the client connects to its leader (default 1)
+        --rounds N         new clusters per server and row, in turns (default 3)
 
       steady: puts at a fixed rate from etcd's Go client: cold, warm and over a rolling restart (needs Go)
 

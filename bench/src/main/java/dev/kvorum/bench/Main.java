@@ -15,6 +15,7 @@ import dev.kvorum.bench.measure.Rounds;
 import dev.kvorum.bench.neighbours.Neighbours;
 import dev.kvorum.bench.recovery.Backup;
 import dev.kvorum.bench.recovery.Healing;
+import dev.kvorum.bench.throughput.Burst;
 import dev.kvorum.bench.throughput.Rows;
 import dev.kvorum.testing.Arguments;
 import java.nio.file.Path;
@@ -38,6 +39,7 @@ public final class Main {
     String command = arguments.first("row");
     return switch (command) {
       case "steady", "crowd" -> Steady.parse(root, arguments, command.equals("crowd"));
+      case "burst" -> Burst.parse(root, arguments);
       case "cold" -> Cold.parse(root, arguments);
       case "cold-tls" -> ColdTls.parse(root, arguments);
       case "failover" -> Failover.parse(root, arguments);

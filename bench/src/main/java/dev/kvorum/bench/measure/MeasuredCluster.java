@@ -12,6 +12,7 @@ import dev.kvorum.rig.Conditions;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
 import dev.kvorum.rig.RigException;
+import dev.kvorum.rig.SlowDisk;
 import dev.kvorum.rig.TlsFiles;
 import dev.kvorum.testing.Await;
 import java.io.IOException;
@@ -101,6 +102,16 @@ public final class MeasuredCluster extends Cluster {
           ControlGroup.create("cpu", groupName(node), ControlGroup.cpuQuota(cpus, ControlGroup.IS_VERSION_2));
       enter(node, group.commandPrefix(), group::close);
     }
+  }
+
+  /// Gives each member a disk whose syncs can be delayed. The disks begin without a delay.
+  public List<SlowDisk> useSlowDisks() {
+    List<SlowDisk> disks = new ArrayList<>();
+    for (Node node : nodes()) {
+      disks.add(new SlowDisk(directory.resolve(node.name())));
+      enter(node, disks.getLast().host().entry(), () -> {});
+    }
+    return disks;
   }
 
   private String groupName(Node node) {

@@ -59,19 +59,21 @@ public record Rows(
   @Override
   public boolean run() throws IOException, InterruptedException {
     Report report = new Report(members > 1);
+    ProtectionActions actions = new ProtectionActions();
     boolean isComplete = true;
     for (Row row : rows) {
       System.out.println("\n" + row.name());
       Report.Line line = new Report.Line(row.name(), new ArrayList<>(), new ArrayList<>());
-      isComplete &= measure(row, line);
+      isComplete &= measure(row, line, actions);
       report.add(line);
     }
-    System.out.printf("%n%s", report.table());
+    System.out.printf("%n%s%s", report.table(), actions.text());
     return isComplete;
   }
 
   /// A side that fails has no more turns in this row.
-  private boolean measure(Row row, Report.Line line) throws IOException, InterruptedException {
+  private boolean measure(Row row, Report.Line line, ProtectionActions actions)
+      throws IOException, InterruptedException {
     Map<Sides.Side, MeasuredCluster> clusters = new HashMap<>();
     try {
       for (Sides.Side side : sides.measured()) {
@@ -80,6 +82,9 @@ public record Rows(
       }
       for (Sides.Side side : sides.turns(rounds)) {
         step(clusters, side, cluster -> (side.isOurs() ? line.ours() : line.other()).add(sample(cluster, row)));
+      }
+      for (Sides.Side side : sides.measured()) {
+        step(clusters, side, cluster -> actions.add(row.name(), cluster));
       }
       return clusters.size() == sides.measured().size()
           && Stream.concat(line.ours().stream(), line.other().stream()).allMatch(sample -> sample.errors() == 0);

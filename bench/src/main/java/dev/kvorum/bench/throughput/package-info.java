@@ -1,4 +1,4 @@
-/// The rows `put`, `txn`, `range`, `watch` and `lease-keepalive`. Start at [Rows].
+/// The rows `put`, `txn`, `range`, `watch` and `lease-keepalive`. Start at [Rows]. [Burst] measures large puts.
 @NullMarked
 package dev.kvorum.bench.throughput;
 
