@@ -4,6 +4,7 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.Lifecycle;
 import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Lifetime;
 import dev.kvorum.member.request.WaitingTask;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.membership.MembershipChange;
@@ -51,7 +52,8 @@ public final class MemberActions {
   ///
   /// @param applied runs on the apply loop
   public void propose(Request request, Runnable applied, Consumer<EtcdException> refused) {
-    replica.proposals.proposeIn(replica.raftLoop.status().term(), request, outcome -> applied.run(), refused);
+    long term = replica.raftLoop.status().term();
+    replica.proposals.proposeIn(term, Lifetime.ENDLESS, request, outcome -> applied.run(), refused);
   }
 
   public void changeMembers(MembershipChange change, Runnable applied, Consumer<EtcdException> refused) {

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -101,11 +102,16 @@ class SlowReadersTest {
     return KVGrpc.newBlockingStub(channel()).withDeadlineAfter(20, TimeUnit.SECONDS).range(request);
   }
 
-  /// Starts calls on a connection each, and returns when all responses have begun.
   private List<UnreadRange> beginUnread(int count, RangeRequest request) throws Exception {
+    return beginUnread(count, request, this::channel);
+  }
+
+  /// Returns when all responses have begun.
+  private static List<UnreadRange> beginUnread(int count, RangeRequest request, Supplier<ManagedChannel> channels)
+      throws Exception {
     List<UnreadRange> all = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      all.add(new UnreadRange(channel(), request));
+      all.add(new UnreadRange(channels.get(), request));
     }
     for (UnreadRange each : all) {
       each.begun.get(20, TimeUnit.SECONDS);
@@ -138,6 +144,15 @@ class SlowReadersTest {
     }
     assertThat(memory.actions(Protection.SPILL)).isPositive();
     assertThat(memory.closedConnections()).isZero();
+  }
+
+  /// Behind a proxy, they belong to different clients.
+  @Test
+  void unreadValuesDelayNoOtherStreamOfTheirConnection() throws Exception {
+    ManagedChannel shared = channel();
+    beginUnread(40, GET, () -> shared);
+
+    assertHasValues(KVGrpc.newBlockingStub(shared).withDeadlineAfter(20, TimeUnit.SECONDS).range(LIST), KEYS);
   }
 
   @Test

@@ -74,6 +74,11 @@ public final class LeaderTransfers {
     node.transferLeader(target);
   }
 
+  /// A stop has joined the running transfer, so the next leader gives each lease its whole TTL.
+  void withdrawTtls() {
+    offeredTerm = 0;
+  }
+
   /// Whether this member has begun its last transfer in `term`, and with [Ttls#REMAINING]. Any thread.
   public boolean offersTtlsOf(long term) {
     return term != 0 && offeredTerm == term;

@@ -162,6 +162,7 @@ public final class PlannedStop {
 
   private void transfer() {
     if (node.isTransferringLeadership() && isConnected(node.status().leadTransferee())) {
+      transfers.withdrawTtls();
       return; // also one that has begun for another reason: two targets would split the votes
     }
     findSenders();

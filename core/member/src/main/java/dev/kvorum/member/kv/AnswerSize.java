@@ -39,6 +39,7 @@ record AnswerSize(KvView view, long heldKeysMax) {
   /// Whether a request that changes something may be answered with key values at all.
   static boolean mayBeLarge(Request request) {
     return switch (request) {
+      case Request.Put put -> put.prevKv();
       case Request.DeleteRange delete -> delete.prevKv();
       case Request.Txn txn -> anyLarge(txn.success()) || anyLarge(txn.failure());
       default -> false;

@@ -16,6 +16,7 @@ import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.read.ReadIndex;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Fairness;
+import dev.kvorum.member.request.Lifetime;
 import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.request.WaitQueue;
@@ -29,6 +30,8 @@ import dev.kvorum.state.request.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -79,7 +82,8 @@ public final class LeaseKeeper {
   private final WaitQueue<WaitingTask> early;
   /// The term in which this member led last: the ends and the checkpoints that it decides on count in that alone.
   private long leadership;
-  private int revoking;
+  /// The expired leases whose revocations have no outcome yet.
+  private final Map<Long, Lifetime> revoking = new TreeMap<>();
   private boolean retired;
 
   public LeaseKeeper(
@@ -156,6 +160,9 @@ public final class LeaseKeeper {
         meters.leaseRevoked();
         clients.remove(revoked.id());
         expiry.revoked(revoked.id());
+        if (revoking.get(revoked.id()) instanceof Lifetime queued) {
+          queued.end(); // or it could revoke the next lease with this ID
+        }
       }
       case Effect.LeaseCheckpointed checkpointed ->
           expiry.checkpointed(checkpointed.id(), checkpointed.remainingTtlSeconds(), now());
@@ -358,12 +365,12 @@ public final class LeaseKeeper {
     List<Request.LeaseCheckpoint.Remaining> due =
         expiry.dueCheckpoints(now(), LeaseExpiry.CHECKPOINTS_PER_REQUEST_MAX);
     if (!due.isEmpty()) {
-      proposals.proposeIn(leadership, new Request.LeaseCheckpoint(due), outcome -> {}, why -> {});
+      proposals.proposeIn(leadership, Lifetime.ENDLESS, new Request.LeaseCheckpoint(due), outcome -> {}, why -> {});
     }
   }
 
   private void revokeExpired() {
-    if (revoking > 0) {
+    if (!revoking.isEmpty()) {
       return; // the last scan's are still under way
     }
     for (long id : expiry.expired(now(), LeaseExpiry.EXPIRED_PER_SCAN_MAX)) {
@@ -372,12 +379,14 @@ public final class LeaseKeeper {
   }
 
   private void revoke(long id) {
-    revoking++;
+    Lifetime lifetime = new Lifetime(null, 1);
+    revoking.put(id, lifetime);
     meters.leaseExpired();
     proposals.proposeIn(
         leadership,
+        lifetime,
         new Request.LeaseRevoke(id),
-        outcome -> revoking--,
-        why -> applyLoop.loop().execute(() -> revoking--));
+        outcome -> revoking.remove(id),
+        why -> applyLoop.loop().execute(() -> revoking.remove(id)));
   }
 }

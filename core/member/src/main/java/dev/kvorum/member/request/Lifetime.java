@@ -160,7 +160,9 @@ public final class Lifetime {
   }
 
   public void refundAnswer() {
-    refund(answer.getAndSet(null));
+    if (answer.get() != null) { // most calls have none, and the swap costs more
+      refund(answer.getAndSet(null));
+    }
   }
 
   /// Takes the charge for the response out of this lifetime.

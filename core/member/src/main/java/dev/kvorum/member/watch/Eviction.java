@@ -57,7 +57,9 @@ final class Eviction {
         candidates.add(new Candidate(session, first.age));
       }
     }
-    candidates.sort(Comparator.comparingLong(Candidate::age));
+    // A sealed stream comes last, because it has queued what its client needs to resume, and queues nothing again.
+    candidates.sort(
+        Comparator.comparing((Candidate each) -> each.session().outbox.isSealed).thenComparingLong(Candidate::age));
     List<WatchSession> evicted = new ArrayList<>();
     for (int i = 0; i < candidates.size() && memory.heldBytes() > bytes; i++) {
       if (evict(candidates.get(i).session())) {

@@ -117,6 +117,11 @@ final class HeldProposals {
     queue.timeOut(clock.nanos());
   }
 
+  /// Whether a proposal is held that has arrived by that time.
+  boolean holdsAnySince(long nanos) {
+    return holdsAny() && queue.waiting().getFirst().rank() - timeoutNanos - nanos <= 0;
+  }
+
   boolean holdsAny() {
     return queue.size() > 0;
   }

@@ -11,6 +11,7 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.RequestIds;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Fairness;
+import dev.kvorum.member.request.Lifetime;
 import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.request.RequestTrace;
@@ -53,9 +54,11 @@ public record Proposals(
   /// The same for what this member decides as the leader.
   ///
   /// @param leadership the term in which it must lead still, or the request is refused: the next leader may know better
+  /// @param lifetime its end withdraws the request, unless Raft has got it
   public void proposeIn(
-      long leadership, Request request, Consumer<ApplyOutcome> applied, Consumer<EtcdException> refused) {
-    propose(Caller.LOCAL.as(Login.MEMBER), leadership, request, applied, refused);
+      long leadership, Lifetime lifetime, Request request, Consumer<ApplyOutcome> applied,
+      Consumer<EtcdException> refused) {
+    propose(Caller.LOCAL.as(Login.MEMBER).with(lifetime), leadership, request, applied, refused);
   }
 
   private void propose(

@@ -132,12 +132,16 @@ public final class WritePipeline implements RaftLoop.Writes {
 
   @Override
   public void propose() {
-    held.release();
     removeEnded();
     if (leader != node.lead() || term != node.term()) {
       interruptAll();
     }
     boolean isOpen = isOpen();
+    if (isOpen && held.holdsAny()) {
+      admission.admit(addToBatch); // the older ones, or forwarded floods would take all the room that becomes free
+      proposeBatch();
+    }
+    held.release();
     if (isOpen) {
       admission.admit(addToBatch);
     }
@@ -176,11 +180,11 @@ public final class WritePipeline implements RaftLoop.Writes {
     term = node.term();
   }
 
-  /// Large proposals let the held ones go first, which cannot be refused, only dropped.
+  /// Large proposals let older held ones go first, which cannot be refused, only dropped.
   private boolean hasMemory(Proposal proposal) {
     int bytes = proposal.bytes();
     return backlog.admits(bytes, batchBytes)
-        && (WriteBacklog.isSmall(bytes) || !held.holdsAny())
+        && (WriteBacklog.isSmall(bytes) || !held.holdsAnySince(proposal.begunNanos))
         && (node.isLeader() || backlog.mayForward(bytes, admission.sentBytes() + batchBytes));
   }
 

@@ -25,8 +25,9 @@ final class ChunkedReply implements StreamReply<Encoded> {
   private final AtomicInteger queued = new AtomicInteger();
   private volatile Runnable onReady = () -> {};
   private volatile boolean finished;
-  /// Null until the message has started.
-  private volatile @Nullable Encoded lastChunk;
+  private volatile boolean hasStarted;
+  /// Null until the final chunk. An earlier one is not kept, because its charge ends when it is sent or spilled.
+  private @Nullable Encoded lastChunk;
   private long sentBytes;
 
   ChunkedReply(UnaryCall<?> owner, int size) {
@@ -43,19 +44,20 @@ final class ChunkedReply implements StreamReply<Encoded> {
   }
 
   private void send(Encoded chunk) {
-    queued.decrementAndGet();
     if (finished) {
       return;
     }
-    if (lastChunk == null) {
+    if (!hasStarted) {
+      hasStarted = true;
       call.startMessage(size);
       call.account().awaitsClient();
       stalls.start();
     }
-    lastChunk = chunk;
     sentBytes += chunk.size();
+    lastChunk = sentBytes == size ? chunk : null;
     stalls.progress();
     call.sendChunk(chunk);
+    queued.decrementAndGet(); // only now does the call know whether it is still ready
     if (call.isReady()) {
       onReady.run();
     }
@@ -74,7 +76,7 @@ final class ChunkedReply implements StreamReply<Encoded> {
 
   @Override
   public boolean isReady() {
-    return !finished && queued.get() == 0 && (lastChunk == null || call.isReady());
+    return !finished && queued.get() == 0 && (!hasStarted || call.isReady());
   }
 
   @Override
@@ -119,9 +121,8 @@ final class ChunkedReply implements StreamReply<Encoded> {
     if (finished) {
       return;
     }
-    boolean started = lastChunk != null;
     finish();
-    if (started) {
+    if (hasStarted) {
       call.abort(code, text);
     } else {
       owner.end(code, text);

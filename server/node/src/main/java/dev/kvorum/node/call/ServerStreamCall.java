@@ -14,14 +14,13 @@ import org.slf4j.LoggerFactory;
 final class ServerStreamCall<Q> extends SingleRequestCall<Q> implements StreamReply<Encoded> {
   private static final Logger LOG = LoggerFactory.getLogger(ServerStreamCall.class);
 
-  /// With two responses queued, the call's loop need not wait for the producer.
-  private static final int QUEUED_MAX = 2;
-
   /// A client gets one more stall period for each such part of a response.
   private static final int BYTES_PER_PERIOD = 1 << 20;
 
   private final Rpc.StreamHandler<Q> handler;
   private final StallTimer stalls;
+  /// With two responses queued, the call's loop need not wait for the producer. But a range is charged for only one.
+  private final int queuedMax;
   /// Responses that wait for the call's loop.
   private final AtomicInteger queued = new AtomicInteger();
   private volatile Runnable onReady = () -> {};
@@ -32,6 +31,7 @@ final class ServerStreamCall<Q> extends SingleRequestCall<Q> implements StreamRe
   ServerStreamCall(Call call, Endpoint<Q> endpoint, Rpc.StreamHandler<Q> handler) {
     super(call, endpoint);
     this.handler = handler;
+    this.queuedMax = endpoint.method().name().equals("RangeStream") ? 1 : 2;
     this.stalls = new StallTimer(call, services.stallNanos(), this::stalled);
   }
 
@@ -56,8 +56,8 @@ final class ServerStreamCall<Q> extends SingleRequestCall<Q> implements StreamRe
   }
 
   private void send(Encoded response) {
-    queued.decrementAndGet();
     if (hasEnded()) {
+      queued.decrementAndGet();
       return;
     }
     if (!responding) {
@@ -66,6 +66,7 @@ final class ServerStreamCall<Q> extends SingleRequestCall<Q> implements StreamRe
       services.streams().responseStarted(this);
     }
     call.send(response);
+    queued.decrementAndGet(); // only now does the call know whether it is still ready
     sent(response.size());
     extraPeriods += response.size() / BYTES_PER_PERIOD;
     stalls.progress();
@@ -89,7 +90,7 @@ final class ServerStreamCall<Q> extends SingleRequestCall<Q> implements StreamRe
 
   @Override
   public boolean isReady() {
-    return !released && queued.get() < QUEUED_MAX && call.isReady();
+    return !released && queued.get() < queuedMax && call.isReady();
   }
 
   @Override

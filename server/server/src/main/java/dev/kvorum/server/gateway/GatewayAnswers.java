@@ -115,6 +115,7 @@ final class GatewayAnswers {
     HttpStream out = stream;
     if (whole != null) {
       answer(whole);
+      whole = null; // the transport may move its bytes to the temporary file
     } else if (out == null) {
       exchange.begin(HttpAnswer.empty(200)).end();
     } else {

@@ -4,6 +4,7 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.Reply;
 import dev.kvorum.node.call.Call;
 import dev.kvorum.node.call.CallAccount;
 import dev.kvorum.node.call.CallListener;
@@ -297,7 +298,9 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
     ended = true;
     requests.stop();
     if (responseTooLarge) {
-      answers.fail(MemoryBudget.refusal().code(), MemoryBudget.refusal().text());
+      boolean mayHaveWritten = method.service().equals("etcdserverpb.KV") && !method.name().equals("Range");
+      EtcdException why = mayHaveWritten ? Reply.APPLIED : MemoryBudget.refusal();
+      answers.fail(why.code(), why.text());
     } else if (code == GrpcCode.OK) {
       answers.succeed();
     } else {

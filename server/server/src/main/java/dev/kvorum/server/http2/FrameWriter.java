@@ -150,7 +150,11 @@ final class FrameWriter {
   // ---- The batch ----
 
   boolean hasRoom() {
-    return length < (isMemoryShort.getAsBoolean() ? SMALL_BATCH_BYTES : BATCH_BYTES) && channel.isWritable();
+    return length < batchBytesMax() && channel.isWritable();
+  }
+
+  private int batchBytesMax() {
+    return isMemoryShort.getAsBoolean() ? SMALL_BATCH_BYTES : BATCH_BYTES;
   }
 
   /// The most data that the next frame should have.
@@ -204,7 +208,7 @@ final class FrameWriter {
     }
     int end = length + Http2CodecUtil.FRAME_HEADER_LENGTH + payloadBytes;
     if (end > batch.length) {
-      int expected = Math.min(lastBatchBytes, dataBytesMax());
+      int expected = Math.min(lastBatchBytes, batchBytesMax());
       batch = Arrays.copyOf(batch, Math.max(expected, end + Math.min(end, BATCH_BYTES / 2)));
     }
     putInt(payloadBytes << Byte.SIZE | type);

@@ -86,6 +86,10 @@ final class StreamOutput {
     if (queue == null && waitingHeaders == null && size <= nextFrameBytesMax() && frames.hasRoom()) {
       frames.data(stream.id, prefix, data);
       consumeWindows((int) size);
+      if (queueBytesMax == 1 && !frames.hasRoom()) { // the next chunk would be copied, and be written alone
+        full = true;
+        scheduler.add(this);
+      }
       return;
     }
     if (queue == null) {
@@ -125,6 +129,10 @@ final class StreamOutput {
   void takeTurn() {
     writeWaitingHeaders();
     SendQueue data = queue;
+    if (data == null && full && !ending) {
+      full = false;
+      stream.becameWritable();
+    }
     if (data == null || windowBytes <= 0) {
       return;
     }
@@ -135,12 +143,15 @@ final class StreamOutput {
       afterSending(data);
     } else if (scheduler.tryBeginRead(this)) {
       long wanted = Math.min(data.first().unsentBytes(), Math.min(windowBytes, scheduler.windowBytes()));
-      data.first().read((int) Math.min(wanted, 2L * frames.dataBytesMax()), bytes -> sendRead(data, bytes));
+      int count = (int) Math.min(wanted, 2L * frames.dataBytesMax());
+      scheduler.consumeWindow(count); // or the other streams could use it up during each read
+      data.first().read(count, bytes -> sendRead(data, count, bytes));
     }
   }
 
   /// Writes spilled data without waiting for another turn, so that it is not held here.
-  private void sendRead(SendQueue data, byte @Nullable [] bytes) {
+  private void sendRead(SendQueue data, int reservedBytes, byte @Nullable [] bytes) {
+    scheduler.consumeWindow(-reservedBytes);
     scheduler.endRead();
     flusher.request();
     if (queue != data) {

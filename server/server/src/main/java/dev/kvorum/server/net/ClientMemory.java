@@ -11,7 +11,6 @@ import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.MultithreadEventExecutorGroup;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,9 +90,7 @@ public final class ClientMemory {
   }
 
   /// Opens an entry in that file.
-  ///
-  /// @return null if the connection or its address holds its share of the file
-  static SpillFile.@Nullable Entry spill(Channel connection) {
+  static SpillFile.Entry spill(Channel connection) {
     ClientId client = ClientId.of(Login.NOBODY, null, RemoteAddress.text(connection.remoteAddress()));
     return spillFile(connection).open(client, connection.eventLoop());
   }

@@ -113,12 +113,7 @@ final class LoopConnections {
       shortUntilNanos = now() + REFUSAL_NANOS;
     }
     if (memory.isUnderPressure() || memory.hasWaiters()) {
-      // A client that waits only for its own output gains nothing, and could keep the disk busy.
-      for (ConnectionMemory each : List.copyOf(open)) {
-        if (!memory.hasWaiters() || delaysOthers(each)) {
-          each.spill();
-        }
-      }
+      List.copyOf(open).forEach(ConnectionMemory::spill);
     }
     boolean isRefusing = now() - shortUntilNanos < 0;
     if (isRefusing || memory.hasWaiters()) {

@@ -76,12 +76,7 @@ public final class SpillFile {
   }
 
   /// @param loop owns the entry, and runs its callbacks
-  /// @return null if the client holds its share of the file
-  @Nullable Entry open(ClientId client, Executor loop) {
-    long freeBytes = file.sizeMax() - holdings.total();
-    if (!Holdings.isWithinShare(holdings.ofClient(client), holdings.ofConnection(client), freeBytes)) {
-      return null;
-    }
+  Entry open(ClientId client, Executor loop) {
     return new Entry(client, loop);
   }
 
@@ -168,7 +163,7 @@ public final class SpillFile {
     }
 
     /// @param written learns whether the write has succeeded
-    /// @return false if the file is full, or its disk hangs
+    /// @return false if the client has its share of the file, or if the disk hangs
     boolean tryAppend(Encoded bytes, Consumer<Boolean> written) {
       if (isStalled() || !tryReserve(Math.ceilDiv(size + bytes.size(), BLOCK_BYTES) - blockCount)) {
         return false;
@@ -180,7 +175,8 @@ public final class SpillFile {
     }
 
     private boolean tryReserve(int count) {
-      if (holdings.total() + (long) count * BLOCK_BYTES > file.sizeMax()) {
+      long freeBytes = file.sizeMax() - holdings.total() - (long) count * BLOCK_BYTES;
+      if (count > 0 && !Holdings.isWithinShare(holdings.ofClient(client), holdings.ofConnection(client), freeBytes)) {
         return false;
       }
       if (blockCount == 0 && count > 0) {

@@ -17,9 +17,8 @@ public final class SpilledRequest {
   private final SpillFile file;
   private final Runnable refuse;
 
-  /// Null if the client has its share of the file, or once the request is closed.
+  /// Null once the request is closed.
   private SpillFile.@Nullable Entry entry;
-  private boolean isClosed;
 
   /// @param refuse runs at most once, if the file has no room or fails
   public SpilledRequest(Channel channel, Runnable refuse) {
@@ -64,7 +63,7 @@ public final class SpilledRequest {
   }
 
   private void fail() {
-    if (!isClosed) {
+    if (entry != null) {
       close();
       refuse.run();
     }
@@ -87,7 +86,7 @@ public final class SpilledRequest {
         bytes -> {
           if (bytes == null) {
             fail();
-          } else if (!isClosed) {
+          } else if (entry != null) {
             close();
             then.accept(bytes);
           }
@@ -95,7 +94,6 @@ public final class SpilledRequest {
   }
 
   public void close() {
-    isClosed = true;
     if (entry != null) {
       entry.close();
       entry = null;

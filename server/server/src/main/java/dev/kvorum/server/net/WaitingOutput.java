@@ -48,7 +48,7 @@ public final class WaitingOutput {
       return;
     }
     SpillFile.Entry opened = ClientMemory.spill(channel);
-    if (opened != null && opened.tryAppend(bytes, succeeded -> written(succeeded, whenSpilled))) {
+    if (opened.tryAppend(bytes, succeeded -> written(succeeded, whenSpilled))) {
       entry = opened;
     }
   }

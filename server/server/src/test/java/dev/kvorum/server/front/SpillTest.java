@@ -309,6 +309,42 @@ class SpillTest {
   }
 
   @Test
+  void aSpilledResponseGetsItsPartOfANarrowConnectionWindow() {
+    respond(send(1, 10), content(1, LARGE_BYTES));
+    press();
+    passTwoChecks();
+    send(3, 10).call.send(Encoded.wrap(new byte[10 * LARGE_BYTES]));
+    List.of(1, 3).forEach(stream -> client.windowUpdate(stream, 10 * LARGE_BYTES));
+
+    for (int i = 0; i < 20; i++) {
+      client.windowUpdate(0, 16_384);
+      settle();
+    }
+    assertThat(client.dataOf(1)).isEqualTo(message(0, content(1, LARGE_BYTES)));
+  }
+
+  @Test
+  void interleavedUploadsOfOneConnectionLeaveAFifthOfTheFile() {
+    press();
+    long fileBytes = 8 * client.memory.plan().heapBytes();
+    int count = (int) (fileBytes / LARGE_BYTES * 9 / 10);
+    byte[] message = message(0, new byte[LARGE_BYTES]);
+    for (int i = 0; i < count; i++) {
+      client.call(2 * i + 1).request(2);
+      client.data(2 * i + 1, Arrays.copyOf(message, 2_000), false);
+      settle();
+    }
+    for (int i = 0; i < count; i++) {
+      client.data(2 * i + 1, Arrays.copyOfRange(message, 2_000, message.length), false);
+      settle();
+    }
+
+    long kept = client.calls.stream().filter(call -> call.events.isEmpty()).count();
+    long entryBytes = Math.ceilDiv(LARGE_BYTES, 16_384) * 16_384L;
+    assertThat(kept * entryBytes).isBetween(fileBytes * 7 / 10, fileBytes * 4 / 5 + entryBytes);
+  }
+
+  @Test
   void aResponseStaysInMemoryIfTheFileFails() throws IOException {
     Files.delete(directory);
     respond(send(1, 10), content(1, LARGE_BYTES));

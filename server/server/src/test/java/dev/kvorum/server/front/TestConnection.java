@@ -2,6 +2,7 @@ package dev.kvorum.server.front;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.env.RealWorld;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.node.call.CallListener;
 import dev.kvorum.server.http.HttpDeadlines;
@@ -28,6 +29,7 @@ import io.netty.handler.codec.http2.Http2Settings;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -73,7 +75,12 @@ final class TestConnection implements AutoCloseable {
   }
 
   TestConnection(GrpcLimits limits, boolean alsoHttp) {
-    this(limits, alsoHttp, SpillFile::inTemporaryDirectory, call -> {});
+    this(limits, alsoHttp, TestConnection::hangingFile, call -> {});
+  }
+
+  /// Nothing reaches this file, so output stays in memory.
+  private static SpillFile hangingFile(MemoryBudget memory) {
+    return new SpillFile(Path.of("unused"), memory, Long.MAX_VALUE, task -> {}, RealWorld.CLOCK);
   }
 
   /// @param onStart runs first for each call

@@ -5,6 +5,7 @@ import static dev.kvorum.sim.cluster.Stage.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.etcdserverpb.LeaseGrantRequest;
+import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
 import dev.kvorum.api.etcdserverpb.MoveLeaderRequest;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.Member;
@@ -35,13 +36,11 @@ class LargeRevocationsTest {
     }
   }
 
-  /// The next leader gives the second lease its whole TTL, and may renew it.
-  @Test
-  void oneWaitsForAnotherAndDoesNotReachTheNextLeader() {
+  /// @return the leader, at which the revocation of the second lease waits for that of the first
+  private Node expireTwoLeases() {
     cluster.heal(cluster.nodes());
     stage.ask(cluster.nodes().getFirst(), Request.Put.of(Bytes.utf8("k"), Bytes.EMPTY));
     Node leader = Objects.requireNonNull(cluster.leader());
-    Node target = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
     Member member = memberOf(leader);
     for (long id = 1; id <= 2; id++) {
       LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setID(id).setTTL(10).build();
@@ -55,6 +54,27 @@ class LargeRevocationsTest {
     assertThat(stage.within(10 * SECOND, () -> member.fairness().delays().totals(Resource.APPLY).waiting() == 1))
         .as("the second revocation waits")
         .isTrue();
+    return leader;
+  }
+
+  @Test
+  void oneThatWaitsIsWithdrawnWhenAClientHasRevokedItsLease() {
+    Node leader = expireTwoLeases();
+    Member follower = memberOf(cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow());
+    long dropped = memberOf(leader).fairness().delays().totals(Resource.APPLY).dropped();
+    LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(2).build();
+    follower.leases().revoke(revoke, Caller.LOCAL, Reply.of(_ -> {}, _ -> {}));
+    stage.pass(10 * SECOND);
+
+    assertThat(memberOf(leader).fairness().delays().totals(Resource.APPLY).dropped()).isEqualTo(dropped + 1);
+  }
+
+  /// The next leader gives the second lease its whole TTL, and may renew it.
+  @Test
+  void oneWaitsForAnotherAndDoesNotReachTheNextLeader() {
+    Node leader = expireTwoLeases();
+    Member member = memberOf(leader);
+    Node target = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
 
     MoveLeaderRequest move = MoveLeaderRequest.newBuilder().setTargetID(target.id()).build();
     member.maintenance().moveLeader(move, Caller.LOCAL, Reply.of(_ -> {}, _ -> {}));
