@@ -10,6 +10,7 @@ import dev.kvorum.api.etcdserverpb.MoveLeaderRequest;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Delays;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.request.Resource;
 import dev.kvorum.state.request.Request;
@@ -36,35 +37,35 @@ class LargeRevocationsTest {
     }
   }
 
-  /// @return the leader, at which the revocation of the second lease waits for that of the first
-  private Node expireTwoLeases() {
+  /// @return the leader, at which the revocations of the later leases wait for that of the first
+  private Node expireLeases(int count) {
     cluster.heal(cluster.nodes());
     stage.ask(cluster.nodes().getFirst(), Request.Put.of(Bytes.utf8("k"), Bytes.EMPTY));
     Node leader = Objects.requireNonNull(cluster.leader());
     Member member = memberOf(leader);
-    for (long id = 1; id <= 2; id++) {
+    for (long id = 1; id <= count; id++) {
       LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setID(id).setTTL(10).build();
       member.leases().grant(grant, Caller.LOCAL, Reply.of(_ -> {}, _ -> {}));
     }
     stage.pass(SECOND);
-    attachKeys(member, 1);
-    attachKeys(member, 2);
+    IntStream.rangeClosed(1, count).forEach(id -> attachKeys(member, id));
     stage.pass(5 * SECOND);
     leader.slowWork(500_000, 0);
-    assertThat(stage.within(10 * SECOND, () -> member.fairness().delays().totals(Resource.APPLY).waiting() == 1))
-        .as("the second revocation waits")
+    Delays delays = member.fairness().delays();
+    assertThat(stage.within(10 * SECOND, () -> delays.totals(Resource.APPLY).waiting() == count - 1))
+        .as("the later revocations wait")
         .isTrue();
     return leader;
   }
 
   @Test
   void oneThatWaitsIsWithdrawnWhenAClientHasRevokedItsLease() {
-    Node leader = expireTwoLeases();
+    Node leader = expireLeases(3);
     Member follower = memberOf(cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow());
     long dropped = memberOf(leader).fairness().delays().totals(Resource.APPLY).dropped();
-    LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(2).build();
+    LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(3).build();
     follower.leases().revoke(revoke, Caller.LOCAL, Reply.of(_ -> {}, _ -> {}));
-    stage.pass(10 * SECOND);
+    stage.pass(30 * SECOND);
 
     assertThat(memberOf(leader).fairness().delays().totals(Resource.APPLY).dropped()).isEqualTo(dropped + 1);
   }
@@ -72,7 +73,7 @@ class LargeRevocationsTest {
   /// The next leader gives the second lease its whole TTL, and may renew it.
   @Test
   void oneWaitsForAnotherAndDoesNotReachTheNextLeader() {
-    Node leader = expireTwoLeases();
+    Node leader = expireLeases(2);
     Member member = memberOf(leader);
     Node target = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
 
