@@ -25,6 +25,7 @@ final class Follower {
   private @Nullable UpstreamWatch source;
   /// The shared watch that the follower will join.
   private @Nullable UpstreamWatch target;
+  /// Until a member has answered, which need not be the one that was asked first.
   private boolean wantsProgress;
   private boolean isBetweenFragments;
   private boolean hasEnded;
@@ -194,10 +195,15 @@ final class Follower {
 
   /// A follower without a source asks when it has one.
   void askForProgress() {
-    wantsProgress = source == null;
+    wantsProgress = true;
     if (source != null) {
       source.stream().askForProgress(this);
     }
+  }
+
+  void answerProgress(ResponseHeader header) {
+    wantsProgress = false;
+    sendProgress(header);
   }
 
   /// A client resumes after the revision of a notification, so it gets none from before its position.

@@ -22,8 +22,10 @@ import org.jspecify.annotations.Nullable;
 /// failure of the member gives the client a status. A response that would cause pressure is passed on in pieces at the
 /// client's pace, so that it holds one small window. Only a response that must be rewritten waits for memory.
 final class Forwarding implements CallListener {
+  private static final String RANGE_STREAM = "etcdserverpb.KV/RangeStream";
+
   /// The calls that change nothing, and can have a large response.
-  private static final Set<String> READS = Set.of("etcdserverpb.KV/Range", "etcdserverpb.KV/RangeStream");
+  private static final Set<String> READS = Set.of("etcdserverpb.KV/Range", RANGE_STREAM);
 
   private final GrpcCall client;
   private final CallObserver observer;
@@ -167,7 +169,10 @@ final class Forwarding implements CallListener {
         } else if (!memory.fitsWithoutPressure(size)) {
           return startPieces(size);
         }
-        widenWindowTo(size);
+        // A window cannot shrink. It would keep the memory for which the call's next message waits.
+        if (!mayWait || !client.method().equals(RANGE_STREAM)) {
+          widenWindowTo(size);
+        }
       }
       if (size > AnswerMemory.SMALL_BYTES) {
         client.account().lifetime().chargeAnswer(size, () -> {});

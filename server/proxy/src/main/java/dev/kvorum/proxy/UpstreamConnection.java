@@ -81,6 +81,7 @@ final class UpstreamConnection extends Http2EventAdapter {
             .connection(state)
             .frameListener(this)
             .encoderEnforceMaxConcurrentStreams(true)
+            .decoderEnforceMaxRstFramesPerWindow(0, 0) // with a given connection, the default is a server's limit
             .initialSettings(
                 new Http2Settings()
                     .pushEnabled(false)
@@ -115,7 +116,7 @@ final class UpstreamConnection extends Http2EventAdapter {
   void closeWhenIdle() {
     closesWhenIdle = true;
     stopTakingCalls();
-    submit(() -> {});
+    flushLater();
   }
 
   private void stopTakingCalls() {
@@ -159,6 +160,10 @@ final class UpstreamConnection extends Http2EventAdapter {
     } catch (Http2Exception e) {
       fail(String.valueOf(e.getMessage()));
     }
+    flushLater();
+  }
+
+  private void flushLater() {
     if (!isFlushDue) {
       isFlushDue = true;
       channel.eventLoop().execute(this::flush);
@@ -228,6 +233,7 @@ final class UpstreamConnection extends Http2EventAdapter {
   public void onStreamClosed(Http2Stream stream) {
     if (channel.isOpen()) {
       end(stream.id(), lost());
+      flushLater(); // the encoder now starts a stream that has waited for the member's limit, and does not flush
     }
   }
 

@@ -35,6 +35,7 @@ import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -76,11 +77,17 @@ record UpstreamDialer(String address, @Nullable Endpoint place, @Nullable SslCon
   }
 
   private Future<Channel> dialPort(EventLoop loop, Endpoint member) {
-    HttpProxy proxy = HttpProxy.forGrpc(System.getenv(), member.host(), member.port());
+    HttpProxy proxy = proxyTo(member, System.getenv());
     if (proxy == null) {
       return dialHost(loop, member.host(), member.port());
     }
     return then(loop, dialHost(loop, proxy.host(), proxy.port()), open -> ProxyRoute.open(open, proxy, address, true));
+  }
+
+  /// Like grpc-go, it sends a plain `CONNECT` to the proxy, whatever the scheme of its URL is.
+  static @Nullable HttpProxy proxyTo(Endpoint member, Map<String, String> variables) {
+    HttpProxy named = HttpProxy.forGrpc(variables, member.host(), member.port());
+    return named == null ? null : new HttpProxy("http", named.host(), named.port(), named.user(), named.password());
   }
 
   private static Future<Channel> dialHost(EventLoop loop, String host, int port) {

@@ -251,7 +251,7 @@ final class UpstreamWatches implements ResponseReader.Listener {
     if (earlierRequests == progress.requests() || !source.isCoveredByProgress()) {
       return false;
     }
-    follower.sendProgress(header);
+    follower.answerProgress(header);
     return true;
   }
 
