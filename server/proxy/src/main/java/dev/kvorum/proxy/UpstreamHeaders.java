@@ -10,14 +10,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The HTTP/2 headers of a call to a member, as gRPC's `PROTOCOL-HTTP2.md` defines them.
 final class UpstreamHeaders {
   private static final long TIMEOUT_VALUE_MAX = 99_999_999;
-  private static final Set<String> UNAVAILABLE_HTTP_STATUSES = Set.of("429", "502", "503", "504");
 
   private UpstreamHeaders() {}
 
@@ -61,8 +59,16 @@ final class UpstreamHeaders {
       return Status.fromCodeValue(code).withDescription(decode(last.get("grpc-message", "").toString()));
     }
     String http = String.valueOf(last.status());
-    return (UNAVAILABLE_HTTP_STATUSES.contains(http) ? Status.UNAVAILABLE : Status.UNKNOWN)
-        .withDescription("the member's response has no gRPC status; its HTTP status is " + http);
+    Status status =
+        switch (http) {
+          case "400" -> Status.INTERNAL;
+          case "401" -> Status.UNAUTHENTICATED;
+          case "403" -> Status.PERMISSION_DENIED;
+          case "404" -> Status.UNIMPLEMENTED;
+          case "429", "502", "503", "504" -> Status.UNAVAILABLE;
+          default -> Status.UNKNOWN;
+        };
+    return status.withDescription("the member's response has no gRPC status; its HTTP status is " + http);
   }
 
   private static String decode(String text) {

@@ -12,6 +12,8 @@ import java.util.concurrent.TimeUnit;
 final class UpstreamKeepAlive extends IdleStateHandler {
   /// As in grpc-go. Members close a connection that pings too often.
   private static final long INTERVAL_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
+  /// What grpc-go makes of a timeout of 0.
+  private static final long DEFAULT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private final Http2ConnectionHandler http2;
   private final ProxyConfig config;
@@ -41,7 +43,8 @@ final class UpstreamKeepAlive extends IdleStateHandler {
               context.fireExceptionCaught(new IOException("no answer to a ping"));
             }
           };
-      context.executor().schedule(check, config.cluster().keepaliveTimeoutNanos(), TimeUnit.NANOSECONDS);
+      long timeoutNanos = config.cluster().keepaliveTimeoutNanos();
+      context.executor().schedule(check, timeoutNanos > 0 ? timeoutNanos : DEFAULT_TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
     }
   }
 }
