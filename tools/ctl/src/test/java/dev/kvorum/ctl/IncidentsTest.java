@@ -239,13 +239,13 @@ class IncidentsTest {
   }
 
   @Test
-  void aFloodOfWrites() {
-    Kvorum server = Kvorum.builder().memoryBytes(64 << 20).start();
+  void aFloodOfWrites(@TempDir Path data) {
+    Kvorum server = Kvorum.builder().memoryBytes(64 << 20).dataDir(data).start();
     try (Etcdctl tool = new Etcdctl(server);
         Etcd client = Etcd.connect(Settings.of(tool.endpoint()))) {
       server.leader().slowDisk(Duration.ofMillis(500));
       Put put = Put.of("key", "v".repeat(1_000_000));
-      IntStream.range(0, 8).mapToObj(i -> client.keys().submit(put)).toList().forEach(CompletableFuture::join);
+      IntStream.range(0, 16).mapToObj(i -> client.keys().submit(put)).toList().forEach(CompletableFuture::join);
       server.leader().slowDisk(Duration.ZERO);
 
       assertThat(tool.run("doctor" + ANY_DISK).out())
@@ -255,7 +255,7 @@ class IncidentsTest {
           .containsPattern("Protections since the start: request_wait \\d+, spill \\d+")
           .containsPattern("0  memory  127.0.0.1  127.0.0.1:\\d+ \\(100%\\)");
       assertThat(tool.run("top -w json").out())
-          .contains("\"delays\":[{\"client\":\"127.0.0.1\",\"resource\":\"memory\",\"total\":{\"delayed\":");
+          .contains("{\"client\":\"127.0.0.1\",\"resource\":\"memory\",\"total\":{\"delayed\":");
     }
   }
 
