@@ -245,17 +245,19 @@ class IncidentsTest {
         Etcd client = Etcd.connect(Settings.of(tool.endpoint()))) {
       server.leader().slowDisk(Duration.ofMillis(500));
       Put put = Put.of("key", "v".repeat(1_000_000));
-      IntStream.range(0, 16).mapToObj(i -> client.keys().submit(put)).toList().forEach(CompletableFuture::join);
+      IntStream.range(0, 24).mapToObj(i -> client.keys().submit(put)).toList().forEach(CompletableFuture::join);
       server.leader().slowDisk(Duration.ZERO);
 
+      // The flood fills the memory of both requests and writes. The order of its frames decides where it waits longer.
       assertThat(tool.run("doctor" + ANY_DISK).out())
           .startsWith("WARNING client-delayed: ")
-          .contains("the client \"127.0.0.1\" for memory");
+          .containsPattern("the client \"127.0.0.1\" for (memory|room in the log)");
       assertThat(tool.run("top").out())
-          .containsPattern("Protections since the start: request_wait \\d+, spill \\d+")
-          .containsPattern("0  memory  127.0.0.1  127.0.0.1:\\d+ \\(100%\\)");
+          .containsPattern("Protections since the start: .*(request_wait|write_backlog) \\d+")
+          .containsPattern("0  (memory|log) +127.0.0.1  127.0.0.1:\\d+ \\(100%\\)");
       assertThat(tool.run("top -w json").out())
-          .contains("{\"client\":\"127.0.0.1\",\"resource\":\"memory\",\"total\":{\"delayed\":");
+          .containsPattern(
+              "\"delays\":\\[.\"client\":\"127.0.0.1\",\"resource\":\"(memory|log)\",\"total\":.\"delayed\":");
     }
   }
 
