@@ -4,6 +4,7 @@ import static dev.kvorum.interop.console.Browser.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.client.Bytes;
+import dev.kvorum.client.Condition;
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.KeyValue;
@@ -11,6 +12,7 @@ import dev.kvorum.client.Lease;
 import dev.kvorum.client.Permission;
 import dev.kvorum.client.Put;
 import dev.kvorum.client.Settings;
+import dev.kvorum.client.Txn;
 import dev.kvorum.client.Watch;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Node;
@@ -127,8 +129,15 @@ class ConsoleTest {
 
   @Test
   void activityShowsTheDelayedClients() throws IOException {
-    Put large = Put.of("/flood", "x".repeat(300_000));
-    IntStream.range(0, 16).mapToObj(i -> etcd.keys().submit(large)).toList().forEach(CompletableFuture::join);
+    // While there is a lease, transactions that compare 32,768 keys enter the log one at a time.
+    KeyRange flood = KeyRange.prefix("/flood/");
+    putMany("/flood/", 300);
+    Condition exist = new Condition(flood, Condition.Subject.VERSION, Condition.Relation.GREATER, 0L);
+    Txn costly = new Txn(Collections.nCopies(120, exist), List.of(Put.of("/flood/last", "")), List.of());
+    try (Lease _ = etcd.leases().keep(Duration.ofMinutes(10))) {
+      IntStream.range(0, 32).mapToObj(i -> etcd.keys().submit(costly)).toList().forEach(CompletableFuture::join);
+    }
+    etcd.keys().delete(flood);
     open("activity");
     browser.awaitText("Delayed clients", "Mean delay", "127.0.0.1:");
     browser.audit("delays");
