@@ -93,12 +93,13 @@ public final class QuietClient {
     for (NoisyClient client : noisy) {
       long entryCost = Node.costOf(client.noise().bytesMax());
       cost += 4 * (windowCost + entryCost) + client.connections() * Math.max(entryCost, FLOOD_COST_MIN);
-      boolean isHidden =
-          client.node() != node
-              && noisy.stream().anyMatch(other -> other.node() != client.node() && other.noise() != Noise.SORTED_RANGES);
-      cost += isHidden ? client.inFlight() * entryCost : 0;
+      cost += client.node() != node && hasWritersBesides(client.node()) ? client.inFlight() * entryCost : 0;
     }
     return cost;
+  }
+
+  private boolean hasWritersBesides(Node member) {
+    return noisy.stream().anyMatch(client -> client.node() != member && client.noise() != Noise.SORTED_RANGES);
   }
 
   /// A serializable read waits only for a worker.
