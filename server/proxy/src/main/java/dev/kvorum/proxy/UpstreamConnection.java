@@ -22,6 +22,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +83,7 @@ final class UpstreamConnection extends Http2EventAdapter {
             .frameListener(this)
             .encoderEnforceMaxConcurrentStreams(true)
             .decoderEnforceMaxRstFramesPerWindow(0, 0) // with a given connection, the default is a server's limit
+            .encoderEnforceMaxRstFramesPerWindow(0, 0) // each late frame for a cancelled call costs a reset
             .initialSettings(
                 new Http2Settings()
                     .pushEnabled(false)
@@ -227,6 +229,13 @@ final class UpstreamConnection extends Http2EventAdapter {
   @Override
   public void onGoAwayReceived(int lastId, long code, ByteBuf reason) {
     closeWhenIdle();
+  }
+
+  @Override
+  public void onGoAwaySent(int lastId, long code, ByteBuf reason) {
+    if (code != Http2Error.NO_ERROR.code()) {
+      lossReason = reason.toString(StandardCharsets.UTF_8);
+    }
   }
 
   @Override

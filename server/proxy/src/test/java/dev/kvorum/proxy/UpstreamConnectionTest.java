@@ -110,6 +110,27 @@ class UpstreamConnectionTest {
     }
   }
 
+  /// Netty answers a frame for a stream that it has closed with a reset, and by default allows itself 200.
+  @Test
+  void framesOnTheirWayToManyCancelledCallsDoNotEndTheConnection() throws Exception {
+    allowStreams(100);
+
+    for (int i = 0; i < 300; i++) {
+      UpstreamCall call = call();
+      int id = nextStream();
+      loop.submit(() -> call.cancel(Status.CANCELLED)).get();
+      call();
+      int next = nextStream();
+      ends.clear();
+      write(Http2FrameTypes.DATA, id, new byte[10]);
+      write(Http2FrameTypes.RST_STREAM, next, new byte[Integer.BYTES]);
+
+      assertThat(ends.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS))
+          .extracting(Status::getDescription)
+          .isEqualTo("the member has reset the call: NO_ERROR");
+    }
+  }
+
   @Test
   void aCallThatWaitsForAStreamStartsWhenAnotherIsCancelled() throws Exception {
     allowStreams(1);
