@@ -160,7 +160,8 @@ final class Replica {
             context, config, boot.node(), boot.log(), logLoop, applyLoop, snapshotSending, jobs.memory(),
             backendLoop.progress(), this::peerView, this::haltRaft);
     this.readIndex = new ReadIndex(fairness, config, boot.node(), raftLoop, applyLoop, ids, context.meters());
-    this.pipeline = new WritePipeline(context, config, boot.node(), raftLoop, readIndex, fairness, state);
+    this.pipeline =
+        new WritePipeline(context, config, boot.node(), raftLoop, readIndex, fairness, state, this::peerView);
     raftLoop.serve(readIndex, pipeline);
 
     this.headers = new Headers(boot.clusterId(), memberId, () -> raftLoop.status().term());
@@ -257,7 +258,7 @@ final class Replica {
 
   /// Completes `status` for the [PeerMonitor] of another member. Any thread.
   void answerMonitor(MemberStatus.Builder status, Reply<MemberStatus> reply) {
-    status.addAllMethods(peerMethods.names());
+    status.addAllMethods(peerMethods.names()).setQuietCost(pipeline.quietCost());
     placement.report(
         Reply.of(report -> reply.complete(status.setReport(report).build()), why -> reply.complete(status.build())));
   }

@@ -13,6 +13,9 @@ import java.util.Map;
 ///
 /// The first write of a burst looks quiet when it arrives. So a write is judged at its end, and the first write of a
 /// quiet client waits as it does in etcd. The signal then lasts for a request timeout.
+///
+/// A flood at a third member hides a quiet client among the other members' writes. So each member also tells the others
+/// its [#quietCost].
 public final class Contention {
   public static final int FLOOD_FACTOR = 16;
 
@@ -24,6 +27,8 @@ public final class Contention {
   private boolean wereOthersQuiet;
   private long ticks;
   private long raisedTicksLeft;
+  private long quietTicksLeft;
+  private volatile long quietCost;
 
   /// The unanswered writes of a flow, in units of [ProposalCost].
   private static final class Flow {
@@ -61,9 +66,11 @@ public final class Contention {
     private final long heaviestConnectionCost;
     private final long heaviestClientCost;
     private final boolean mayBeQuiet;
+    private final long appliedCostAtArrival;
 
-    private Write(ClientId id, long cost) {
+    private Write(ClientId id, long cost, long appliedCost) {
       this.cost = cost;
+      this.appliedCostAtArrival = appliedCost;
       this.connection = connections.add(id, cost);
       this.client = clients.add(id.name(), cost);
       this.heaviestConnectionCost = connections.heaviest.cost;
@@ -73,12 +80,15 @@ public final class Contention {
     }
 
     /// Call it exactly once.
-    void end() {
+    void end(long appliedCost) {
       connection.add(-cost);
       client.add(-cost);
       own.add(-cost);
       if (mayBeQuiet && (isQuiet(connection, heaviestConnectionCost) || isQuiet(client, heaviestClientCost))) {
         raise();
+      }
+      if (mayBeQuiet) {
+        noteIfQuiet(connection, appliedCost - appliedCostAtArrival);
       }
     }
   }
@@ -91,9 +101,29 @@ public final class Contention {
     return raisedTicksLeft > 0;
   }
 
+  /// The peak of the lightest connection that has waited behind a flood's worth of writes, or 0. Any thread.
+  long quietCost() {
+    return quietCost;
+  }
+
   /// Counts a write until its [Write#end].
-  Write begin(ClientId client, long cost) {
-    return new Write(client, cost);
+  Write begin(ClientId client, long cost, long appliedCost) {
+    return new Write(client, cost, appliedCost);
+  }
+
+  /// A quiet client stops waiting when the windows close. They must stay closed, so any light write renews the cost.
+  private void noteIfQuiet(Flow connection, long passedCost) {
+    if (quietCost == 0 ? isQuiet(connection, passedCost) : connection.peak <= 2 * quietCost) {
+      quietCost = quietCost == 0 ? connection.peak : Math.min(quietCost, connection.peak);
+      quietTicksLeft = signalTicks();
+    }
+  }
+
+  /// Another member has this [#quietCost].
+  void toldOf(long othersQuietCost) {
+    if (othersQuietCost > 0 && isFlood(connections.heaviest.cost, othersQuietCost)) {
+      raise();
+    }
   }
 
   /// A burst through all members can begin just before a tick, so the other members must look quiet twice in a row.
@@ -101,6 +131,9 @@ public final class Contention {
   /// @param othersCost of the writes of other members' clients that were applied since the last tick
   void tick(long othersCost) {
     raisedTicksLeft = Math.max(0, raisedTicksLeft - 1);
+    if (quietTicksLeft > 0 && --quietTicksLeft == 0) {
+      quietCost = 0;
+    }
     if (othersCost > 0) {
       otherMembers.peak = Math.max(otherMembers.peak, othersCost);
       boolean areOthersQuiet = isQuiet(otherMembers, own.peak);
@@ -122,12 +155,20 @@ public final class Contention {
   }
 
   private boolean isQuiet(Flow flow, long floodCost) {
-    return floodCost > Math.max(config.batches().windowCost(), FLOOD_FACTOR * flow.peak);
+    return isFlood(floodCost, flow.peak);
+  }
+
+  private boolean isFlood(long cost, long besideCost) {
+    return cost > Math.max(config.batches().windowCost(), FLOOD_FACTOR * besideCost);
+  }
+
+  private long signalTicks() {
+    return config.requestTimeoutNanos() / config.raft().tickNanos();
   }
 
   private void raise() {
     if (config.requests().isFair()) {
-      raisedTicksLeft = config.requestTimeoutNanos() / config.raft().tickNanos();
+      raisedTicksLeft = signalTicks();
     }
   }
 }

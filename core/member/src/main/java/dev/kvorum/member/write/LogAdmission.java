@@ -5,6 +5,8 @@ import dev.kvorum.member.apply.CommitTime;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.RaftLoop;
 import dev.kvorum.member.consensus.WriteBacklog;
+import dev.kvorum.member.peer.PeerState;
+import dev.kvorum.member.peer.PeerView;
 import dev.kvorum.member.request.FairGate;
 import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.MemoryBudget;
@@ -88,7 +90,7 @@ final class LogAdmission {
   /// @param isOpen whether proposals may be given to Raft now
   boolean enterOrQueue(Proposal proposal, boolean isOpen) {
     FairGate<Proposal> gate = gateOf(proposal);
-    proposal.write = contention.begin(proposal.client(), proposal.cost());
+    proposal.write = contention.begin(proposal.client(), proposal.cost(), backlog.appliedCost());
     if (isOpen && mayEnter.test(proposal) && gate.tryEnter(proposal)) {
       return true;
     }
@@ -132,7 +134,7 @@ final class LogAdmission {
   /// The proposal has its outcome.
   void ended(Proposal proposal, long nowNanos) {
     if (proposal.write != null) {
-      proposal.write.end();
+      proposal.write.end(backlog.appliedCost());
     }
     CommitTime committed = proposal.committed;
     if (committed != null) {
@@ -173,8 +175,18 @@ final class LogAdmission {
     othersCost.addAndGet(ProposalCost.ENTRY + bytes);
   }
 
-  void tick() {
+  /// See [Contention#quietCost]. Any thread.
+  long quietCost() {
+    return contention.quietCost();
+  }
+
+  void tick(PeerView peers) {
     contention.tick(othersCost.getAndSet(0));
+    for (PeerState peer : peers.peers()) {
+      if (peer.link().isUp() && peer.status() != null) {
+        contention.toldOf(peer.status().getQuietCost());
+      }
+    }
   }
 
   /// Refuses a queued proposal that has made way for other clients for so long that it would not be applied in time. If

@@ -11,6 +11,7 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.RaftLoop;
 import dev.kvorum.member.consensus.WriteBacklog;
 import dev.kvorum.member.host.MemberContext;
+import dev.kvorum.member.peer.PeerView;
 import dev.kvorum.member.read.ReadIndex;
 import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.RequestTrace;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Moves each [Proposal] through its states. The proposals of one turn form a batch. Owned by the raft loop.
@@ -44,6 +46,7 @@ public final class WritePipeline implements RaftLoop.Writes {
   private final RaftLoop raftLoop;
   private final WriteBacklog backlog;
   private final Clock clock;
+  private final Supplier<PeerView> peers;
   private final LogAdmission admission;
   private final PauseCheck pauseCheck;
   private final TimeoutCause timeoutCause;
@@ -67,8 +70,9 @@ public final class WritePipeline implements RaftLoop.Writes {
 
   public WritePipeline(
       MemberContext context, MemberConfig config, RawNode node, RaftLoop raftLoop, ReadIndex readIndex,
-      Fairness fairness, AppliedState state) {
+      Fairness fairness, AppliedState state, Supplier<PeerView> peers) {
     this.node = node;
+    this.peers = peers;
     this.config = config;
     this.raftLoop = raftLoop;
     this.backlog = raftLoop.backlog();
@@ -81,6 +85,11 @@ public final class WritePipeline implements RaftLoop.Writes {
   }
 
   // ---- Any thread ----
+
+  /// For the other members: see [Contention#quietCost].
+  public long quietCost() {
+    return admission.quietCost();
+  }
 
   void add(Proposal proposal) {
     unanswered.put(proposal.content.id(), proposal);
@@ -261,7 +270,7 @@ public final class WritePipeline implements RaftLoop.Writes {
         admission.refuseIfOverload(proposal, now);
       }
     }
-    admission.tick();
+    admission.tick(peers.get());
     held.tick();
     interrupted.tick(appliedTerm);
   }

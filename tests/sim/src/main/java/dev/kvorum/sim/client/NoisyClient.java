@@ -71,11 +71,6 @@ public final class NoisyClient {
     return served.length;
   }
 
-  /// How many requests it keeps in flight.
-  public int inFlight() {
-    return strands;
-  }
-
   public int sent() {
     return sent;
   }

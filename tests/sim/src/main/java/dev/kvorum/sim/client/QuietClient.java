@@ -13,9 +13,9 @@ import java.util.SplittableRandom;
 /// A client with one request at a time, beside noisy clients on a cluster without faults. It is the judge of
 /// starvation: each request must be answered, and only a bounded amount of other work may be done meanwhile.
 ///
-/// The bounds depend on the limits and on the number of connections, but not on how many requests the noisy clients of
-/// one member have in flight. They need members whose work is slow ([Node#slowWork]), so that disks and network take
-/// little of the time, and the windows stay near their minimum.
+/// The bounds depend on the limits and on the number of connections, but not on how many requests the noisy clients
+/// have in flight. They need members whose work is slow ([Node#slowWork]), so that disks and network take little of the
+/// time, and the windows stay near their minimum.
 public final class QuietClient {
   public static final String JUDGE = "no starvation";
   private static final int NUMBER = 1;
@@ -84,22 +84,14 @@ public final class QuietClient {
   /// A busy member has its window in Raft, with the reserve and one entry that exceeds it. One window is being applied
   /// when the put arrives, and the next may follow before the put is answered. Each noisy connection may have one turn.
   /// A connection that is not far heavier than the quiet one does not count as a flood.
-  ///
-  /// A member does not notice a quiet client behind the flood of a second member. Its own flood then counts in full, as
-  /// in etcd.
   private long costMax() {
     long windowCost = cluster.scenario().noise().windowCost();
     long cost = SLACK_NANOS / nanosPerCost;
     for (NoisyClient client : noisy) {
       long entryCost = Node.costOf(client.noise().bytesMax());
       cost += 4 * (windowCost + entryCost) + client.connections() * Math.max(entryCost, FLOOD_COST_MIN);
-      cost += client.node() != node && hasWritersBesides(client.node()) ? client.inFlight() * entryCost : 0;
     }
     return cost;
-  }
-
-  private boolean hasWritersBesides(Node member) {
-    return noisy.stream().anyMatch(client -> client.node() != member && client.noise() != Noise.SORTED_RANGES);
   }
 
   /// A serializable read waits only for a worker.

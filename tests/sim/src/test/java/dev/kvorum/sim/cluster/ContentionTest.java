@@ -71,7 +71,9 @@ class ContentionTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 1, 1, 6000, 1", "1, 100, 1, 1000, 1", "1, 12, 3, 3000, 1", "20, 1, 1, 20, 150000"})
+  @CsvSource({
+    "1, 1, 1, 6000, 1", "1, 100, 1, 1000, 1", "1, 12, 3, 3000, 1", "1, 999, 3, 3000, 1", "20, 1, 1, 20, 150000"
+  })
   void noProtectionActsOnBurstsOfSimilarFlows(int addresses, int connections, int members, int puts, int bytes) {
     nodes.forEach(node -> node.slowWork(20, 0));
     for (int burst = 1; burst <= 3; burst++) {
@@ -101,6 +103,25 @@ class ContentionTest {
 
     assertThat(ahead.getFirst()).isGreaterThan(FLOOD / 2);
     assertThat(ahead.subList(5, 10)).allMatch(count -> count < FLOOD / 4);
+    assertThat(results.stream().distinct()).containsExactly("OK");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 3", "1, 3", "2, 2"})
+  void aQuietConnectionOvertakesFloodsAtSeveralMembers(int quietAt, int floodedMembers) {
+    nodes.forEach(node -> node.slowWork(50, 0));
+    for (int i = 0; i < FLOOD; i++) {
+      putForEver(nodes.get(i % floodedMembers));
+    }
+    stage.pass(2 * SECOND);
+    assertThat(actions()).isZero();
+
+    int first = putQuietly(nodes.get(quietAt));
+    stage.pass(2 * SECOND);
+    List<Integer> later = Stream.generate(() -> putQuietly(nodes.get(quietAt))).limit(5).toList();
+
+    assertThat(first).isGreaterThan(FLOOD / 2);
+    assertThat(later).allMatch(count -> count < FLOOD / 2); // each flooded member keeps a window in the log
     assertThat(results.stream().distinct()).containsExactly("OK");
   }
 
