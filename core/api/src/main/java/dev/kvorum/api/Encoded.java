@@ -1,6 +1,7 @@
 package dev.kvorum.api;
 
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
 
@@ -82,6 +83,13 @@ public final class Encoded {
     partLengths[0] -= skipped;
     partLengths[partLengths.length - 1] -= surplus;
     return new Encoded(Arrays.copyOfRange(arrays, first, end), partOffsets, partLengths, length);
+  }
+
+  /// The slices; no copy.
+  public ByteBuffer[] buffers() {
+    ByteBuffer[] buffers = new ByteBuffer[arrays.length];
+    Arrays.setAll(buffers, i -> ByteBuffer.wrap(arrays[i], offsets[i], lengths[i]));
+    return buffers;
   }
 
   void appendTo(ProtoWriter out) {

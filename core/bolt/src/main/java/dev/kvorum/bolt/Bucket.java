@@ -194,6 +194,7 @@ public final class Bucket {
     /// May be overwritten by [#next].
     byte[] key();
 
+    /// Must not be modified until the commit has ended.
     byte[] value();
   }
 

@@ -4,7 +4,10 @@ import dev.kvorum.env.Invariant;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A page being changed by a write transaction: out of the file, of any size until the commit splits it.
@@ -14,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// bytes happen to lie in order (a page taken over whole, ascending puts) is written out with one copy.
 ///
 /// Long values of the page taken over stay where they are, in the map: behind such a key lies, instead of its value,
-/// the value's offset there. So deleting or moving what is large costs no memory.
+/// the value's offset there. So deleting or moving what is large costs no memory. In the same way, a long value that
+/// is appended at the commit stays in the array of its caller.
 abstract sealed class Node permits LeafNode, BranchNode {
   static final int STRIDE = 4;
   static final int AT = 0;
@@ -24,6 +28,8 @@ abstract sealed class Node permits LeafNode, BranchNode {
 
   /// Beside [Page#BUCKET] in a row's flags: the value is in the map.
   static final int MAPPED = 2;
+  /// Beside [Page#BUCKET] in a row's flags: the value is one of [#borrowed].
+  static final int BORROWED = 4;
 
   /// Values of at least so many bytes are left in the map.
   static final int MAPPED_BYTES_MIN = 1024;
@@ -52,6 +58,9 @@ abstract sealed class Node permits LeafNode, BranchNode {
   /// Whether it lost elements: only then may it have become too small.
   boolean shrunk;
 
+  /// The values that were not copied. Behind the key of each lies its index here.
+  private @Nullable List<byte[]> borrowed;
+
   Node(int rowCapacity, int dataCapacity) {
     rows = new int[Math.max(rowCapacity, 8) * STRIDE];
     data = new byte[dataCapacity];
@@ -78,6 +87,19 @@ abstract sealed class Node permits LeafNode, BranchNode {
     return (rows[i * STRIDE + FLAGS] & MAPPED) != 0;
   }
 
+  final boolean isBorrowed(int i) {
+    return (rows[i * STRIDE + FLAGS] & BORROWED) != 0;
+  }
+
+  /// Whether the value follows its key in `data`.
+  final boolean holdsValue(int i) {
+    return !isMapped(i) && !isBorrowed(i);
+  }
+
+  final byte[] borrowedValue(int i) {
+    return Objects.requireNonNull(borrowed).get((int) mappedAt(i));
+  }
+
   /// Where the value of element `i` lies in the map, if it does.
   final long mappedAt(int i) {
     return (long) OFFSET.get(data, valueAt(i));
@@ -90,7 +112,7 @@ abstract sealed class Node permits LeafNode, BranchNode {
 
   /// Bytes that element `i` has in `data`.
   final int storedBytes(int i) {
-    return keyLength(i) + (isMapped(i) ? Long.BYTES : valueLength(i));
+    return keyLength(i) + (holdsValue(i) ? valueLength(i) : Long.BYTES);
   }
 
   /// Bytes that all elements have in `data`.
@@ -205,6 +227,7 @@ abstract sealed class Node permits LeafNode, BranchNode {
     removeRows(0, count);
     dataEnd = 0;
     garbage = 0;
+    borrowed = null;
   }
 
   /// Appends bytes. @return where they lie. Moves the other elements' bytes if room is made by tidying up
@@ -255,8 +278,24 @@ abstract sealed class Node permits LeafNode, BranchNode {
     dataEnd += Long.BYTES;
   }
 
+  /// Appends an element without a copy of its value. Such a node can only be written, or give its rows to another.
+  final void appendBorrowed(byte[] keys, int keyAt, int keyLength, byte[] value) {
+    if (borrowed == null) {
+      borrowed = new ArrayList<>();
+    }
+    reserve(keyLength + Long.BYTES);
+    int at = addData(keys, keyAt, keyLength);
+    addMappedAt(borrowed.size());
+    borrowed.add(value);
+    insertRow(count, at, keyLength, value.length, BORROWED);
+  }
+
   /// Appends element `i` of `source`, all but what a branch knows of its child.
   final void appendRow(Node source, int i) {
+    if (source.isBorrowed(i)) {
+      appendBorrowed(source.data, source.keyAt(i), source.keyLength(i), source.borrowedValue(i));
+      return;
+    }
     int at = addData(source.data, source.keyAt(i), source.storedBytes(i));
     insertRow(count, at, source.keyLength(i), source.valueLength(i), source.rows[i * STRIDE + FLAGS]);
   }

@@ -75,10 +75,16 @@ final class PageWriter {
       position =
           node.isMapped(i)
               ? pourMapped(pages, node.mappedAt(i), node.valueLength(i), position)
-              : pour(ByteBuffer.wrap(node.data, node.valueAt(i), node.valueLength(i)), position);
+              : pour(heapValue(node, i), position);
     }
     position = pour(ByteBuffer.allocate((int) (end - position - used)), position);
     drain(position);
+  }
+
+  private static ByteBuffer heapValue(Node node, int i) {
+    return node.isBorrowed(i)
+        ? ByteBuffer.wrap(node.borrowedValue(i))
+        : ByteBuffer.wrap(node.data, node.valueAt(i), node.valueLength(i));
   }
 
   /// Adds bytes to the buffer, and writes it whenever it is full.
@@ -188,16 +194,20 @@ final class PageWriter {
     while (i < to) {
       int start = node.keyAt(i);
       int end = start;
-      while (i < to && node.keyAt(i) == end && !node.isMapped(i)) {
+      while (i < to && node.keyAt(i) == end && node.holdsValue(i)) {
         end += node.keyLength(i) + node.valueLength(i);
         i++;
       }
       target.put(at, node.data, start, end - start);
       at += end - start;
-      if (i < to && node.isMapped(i)) {
+      if (i < to && !node.holdsValue(i)) {
         target.put(at, node.data, node.keyAt(i), node.keyLength(i));
         at += node.keyLength(i);
-        pages.map.copy(node.mappedAt(i), target, at, node.valueLength(i));
+        if (node.isBorrowed(i)) {
+          target.put(at, node.borrowedValue(i));
+        } else {
+          pages.map.copy(node.mappedAt(i), target, at, node.valueLength(i));
+        }
         at += node.valueLength(i);
         i++;
       }

@@ -108,7 +108,7 @@ final class Spill {
   }
 
   /// Writes the last leaf and what is appended to it. Whenever some pages have come together, all but the last go out.
-  /// Two nodes take turns, so that large values need no new memory.
+  /// Two nodes take turns, and long values are not copied into them, so that a commit needs little new memory.
   private void writeAppended(LeafNode last, Bucket.Pairs pairs, Bucket bucket, BranchNode above) throws IOException {
     LeafNode gathered = last;
     LeafNode rest = new LeafNode();
@@ -116,7 +116,12 @@ final class Spill {
       byte[] key = pairs.key();
       Invariant.check(
           gathered.count == 0 || gathered.compareKey(gathered.count - 1, key) < 0, "appended keys do not ascend");
-      gathered.append(key, pairs.value(), 0);
+      byte[] value = pairs.value();
+      if (value.length < Node.MAPPED_BYTES_MIN) {
+        gathered.append(key, value, 0);
+      } else {
+        gathered.appendBorrowed(key, 0, key.length, value);
+      }
       if (gathered.size > (long) Bucket.LEAF_PAGES_MAX * pageSize && gathered.count > WRITTEN_TOGETHER_MIN) {
         LeafNode written = gathered;
         written.moveTo(rest, bucket.lastPieceOf(written));

@@ -45,7 +45,10 @@ class AppendTest {
 
     @Override
     public byte[] value() {
-      return new byte[new Random(next).nextInt(longest)];
+      Random random = new Random(next);
+      byte[] value = new byte[random.nextInt(longest)];
+      random.nextBytes(value);
+      return value;
     }
   }
 
@@ -55,7 +58,7 @@ class AppendTest {
     for (int round = 0; round < 12; round++) {
       try (Bolt appended = Bolt.open(Disks.ofThisMachine(), directory.resolve("appended" + round), FAST);
           Bolt put = Bolt.open(Disks.ofThisMachine(), directory.resolve("put" + round), FAST)) {
-        int longest = 1 << 1 + random.nextInt(17);
+        int longest = 1 << 1 + random.nextInt(21);
         int from = 0;
         for (int commit = 0; commit < 6; commit++) {
           int to = from + random.nextInt(random.nextBoolean() ? 4 : Math.max(5, (8 << 20) / longest / 4 % 20_000));

@@ -9,6 +9,7 @@ import dev.kvorum.server.net.WaitingOutput;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -62,11 +63,19 @@ final class PacedWrites extends ChannelOutboundHandlerAdapter implements MemoryH
       pass(context, bytes, promise);
       return;
     }
-    waiting.add(new Write(new WaitingOutput(Encoded.wrap(ByteBufUtil.getBytes(bytes))), promise));
+    waiting.add(new Write(new WaitingOutput(onHeap(bytes)), promise));
     waitingBytes += bytes.readableBytes();
     bytes.release();
     setWritable(false);
     resumeSoon(context);
+  }
+
+  /// Entries for a peer are not copied, because the log holds them anyway. A call's response is copied, because its
+  /// last slice would keep all of it in memory.
+  private Encoded onHeap(ByteBuf bytes) {
+    return account == null && bytes.hasArray() && bytes.alloc() instanceof UnpooledByteBufAllocator
+        ? Encoded.wrap(bytes.array(), bytes.arrayOffset() + bytes.readerIndex(), bytes.readableBytes())
+        : Encoded.wrap(ByteBufUtil.getBytes(bytes));
   }
 
   private int partBytes() {
@@ -103,10 +112,8 @@ final class PacedWrites extends ChannelOutboundHandlerAdapter implements MemoryH
       WaitingOutput next = waiting.element().output();
       int count = Math.min(next.unsentBytes(), partBytes());
       if (!next.isSpilled()) {
-        byte[] part = new byte[count];
-        next.moveTo(part, 0, count);
         waitingBytes -= count;
-        passPart(context, part);
+        passPart(context, next.take(count));
       } else if (channel.isActive()) {
         isResumeDue = true;
         next.read(count, part -> passRead(context, part));
@@ -124,14 +131,14 @@ final class PacedWrites extends ChannelOutboundHandlerAdapter implements MemoryH
       Connections.cut(channel);
     } else {
       waiting.element().output().markSent(part.length);
-      passPart(context, part);
+      passPart(context, Unpooled.wrappedBuffer(part));
     }
     resume(context);
   }
 
-  private void passPart(ChannelHandlerContext context, byte[] part) {
+  private void passPart(ChannelHandlerContext context, ByteBuf part) {
     boolean isLast = waiting.element().output().unsentBytes() == 0;
-    pass(context, Unpooled.wrappedBuffer(part), isLast ? waiting.remove().promise() : context.newPromise());
+    pass(context, part, isLast ? waiting.remove().promise() : context.newPromise());
   }
 
   private void setWritable(boolean isWritable) {

@@ -2,6 +2,8 @@ package dev.kvorum.server.net;
 
 import dev.kvorum.api.Encoded;
 import dev.kvorum.node.call.CallAccount;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.io.IOException;
 import java.io.InputStream;
@@ -71,6 +73,13 @@ public final class WaitingOutput {
       throw new UncheckedIOException("the bytes are in memory", e);
     }
     markSent(count);
+  }
+
+  /// Sends the next `count` bytes from memory, without a copy. Use either this or [#moveTo].
+  public ByteBuf take(int count) {
+    ByteBuf part = Unpooled.wrappedBuffer(Objects.requireNonNull(bytes).slice(sentBytes, count).buffers());
+    markSent(count);
+    return part;
   }
 
   /// Reads the next `count` bytes from the file. They remain unsent until [#markSent].
