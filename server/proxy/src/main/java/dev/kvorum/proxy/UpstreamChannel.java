@@ -23,6 +23,7 @@ final class UpstreamChannel {
   private volatile @Nullable UpstreamConnection connection;
   private volatile @Nullable Status failure;
   private volatile boolean isRetired;
+  private volatile long pingNanos;
   private long retryMillis = RETRY_MILLIS_MIN;
 
   /// @param sockets gets every connection, which may outlive this channel
@@ -33,6 +34,7 @@ final class UpstreamChannel {
     this.loop = loop;
     this.sockets = sockets;
     this.changed = changed;
+    this.pingNanos = UpstreamKeepAlive.firstIntervalNanos(config);
   }
 
   UpstreamDialer dialer() {
@@ -47,6 +49,11 @@ final class UpstreamChannel {
   /// Why the last attempt to connect has failed; null if it has not.
   @Nullable Status failure() {
     return failure;
+  }
+
+  /// The time between two pings of the next connection. As in grpc-go, it doubles whenever the member asks for fewer.
+  long pingNanos() {
+    return pingNanos;
   }
 
   void start() {
@@ -79,7 +86,7 @@ final class UpstreamChannel {
       Connections.cut(dialled.getNow());
     } else {
       sockets.add(dialled.getNow());
-      new UpstreamConnection(dialled.getNow(), dialer, this::connected, this::ended).start(config);
+      new UpstreamConnection(dialled.getNow(), dialer, this::connected, this::ended).start(config, pingNanos);
     }
   }
 
@@ -99,6 +106,9 @@ final class UpstreamChannel {
       failure = Status.UNAVAILABLE.withDescription("cannot connect to " + dialer.address() + ": " + why);
     }
     connection = null;
+    if (why.equals(UpstreamConnection.TOO_MANY_PINGS)) {
+      pingNanos = 2 * Math.min(pingNanos, Long.MAX_VALUE / 2);
+    }
     if (!isRetired && !loop.isShuttingDown()) {
       loop.schedule(this::dial, retryMillis, TimeUnit.MILLISECONDS);
       retryMillis = Math.min(2 * retryMillis, RETRY_MILLIS_MAX);

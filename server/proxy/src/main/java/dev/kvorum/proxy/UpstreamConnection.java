@@ -42,6 +42,9 @@ final class UpstreamConnection extends Http2EventAdapter {
   /// The connection's window, and the largest useful window of a stream.
   static final int WINDOW_BYTES_MAX = 16 << 20;
 
+  /// The reason of a member that closes the connection because of its pings.
+  static final String TOO_MANY_PINGS = "too_many_pings";
+
   private static final int HEADER_BYTES_MAX = 1 << 20;
   private static final long HANDSHAKE_SECONDS = 20;
 
@@ -96,11 +99,12 @@ final class UpstreamConnection extends Http2EventAdapter {
     return member;
   }
 
-  void start(ProxyConfig config) {
+  /// @param pingNanos 0 for no pings
+  void start(ProxyConfig config, long pingNanos) {
     handshake = channel.eventLoop().schedule(() -> fail("no answer in time"), HANDSHAKE_SECONDS, TimeUnit.SECONDS);
     state.addListener(this);
-    if (config.cluster().keepaliveTimeNanos() > 0) {
-      channel.pipeline().addLast(new UpstreamKeepAlive(http2, config));
+    if (pingNanos > 0) {
+      channel.pipeline().addLast(new UpstreamKeepAlive(http2, config, pingNanos));
     }
     channel.pipeline().addLast(http2, new Failures());
     channel.closeFuture().addListener(_ -> channel.eventLoop().execute(this::closed)); // after the cause is reported
@@ -228,11 +232,16 @@ final class UpstreamConnection extends Http2EventAdapter {
 
   @Override
   public void onGoAwayReceived(int lastId, long code, ByteBuf reason) {
+    noteReason(code, reason);
     closeWhenIdle();
   }
 
   @Override
   public void onGoAwaySent(int lastId, long code, ByteBuf reason) {
+    noteReason(code, reason);
+  }
+
+  private void noteReason(long code, ByteBuf reason) {
     if (code != Http2Error.NO_ERROR.code()) {
       lossReason = reason.toString(StandardCharsets.UTF_8);
     }

@@ -19,10 +19,16 @@ final class UpstreamKeepAlive extends IdleStateHandler {
   private final ProxyConfig config;
   private long reads;
 
-  UpstreamKeepAlive(Http2ConnectionHandler http2, ProxyConfig config) {
-    super(Math.max(config.cluster().keepaliveTimeNanos(), INTERVAL_NANOS_MIN), 0, 0, TimeUnit.NANOSECONDS);
+  UpstreamKeepAlive(Http2ConnectionHandler http2, ProxyConfig config, long intervalNanos) {
+    super(intervalNanos, 0, 0, TimeUnit.NANOSECONDS);
     this.http2 = http2;
     this.config = config;
+  }
+
+  /// 0 for no pings.
+  static long firstIntervalNanos(ProxyConfig config) {
+    long wantedNanos = config.cluster().keepaliveTimeNanos();
+    return wantedNanos > 0 ? Math.max(wantedNanos, INTERVAL_NANOS_MIN) : 0;
   }
 
   @Override

@@ -64,6 +64,21 @@ class ForwardingTest {
     }
   }
 
+  /// Go's client repeats a read only after this code.
+  @Test
+  void aListWhoseMemberIsLostWithinTheResponseIsUnavailable() throws Exception {
+    try (ProxiedMember proxy = new ProxiedMember()) {
+      fill(proxy, "k", 20);
+      Call<RangeRequest, RangeResponse> list = list(proxy);
+      Await.equal(1L, () -> proxy.memory.actions(Protection.RESPONSE_WAIT));
+
+      proxy.member().kill();
+      list.readAll();
+
+      assertThat(list.end().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+    }
+  }
+
   @Test
   void clientsThatDoNotReadTheirListsHoldUpNobody() throws Exception {
     try (ProxiedMember proxy = new ProxiedMember()) {

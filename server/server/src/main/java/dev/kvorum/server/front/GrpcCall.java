@@ -141,11 +141,13 @@ public final class GrpcCall implements Call {
     }
   }
 
-  /// A reset cannot carry the status, so the client sees `CANCELLED`.
+  /// A reset cannot carry the status, so the client sees `CANCELLED`. Only `REFUSED_STREAM` gives it `UNAVAILABLE`.
+  /// That code also lets it repeat the call, which is safe for a range.
   @Override
   public void abort(GrpcCode code, String text) {
     ended = true;
-    stream.reset(Http2Error.CANCEL);
+    boolean mayRepeat = code == GrpcCode.UNAVAILABLE && method().equals("etcdserverpb.KV/Range");
+    stream.reset(mayRepeat ? Http2Error.REFUSED_STREAM : Http2Error.CANCEL);
   }
 
   @Override
