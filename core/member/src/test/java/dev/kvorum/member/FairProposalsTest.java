@@ -12,6 +12,7 @@ import dev.kvorum.member.request.Delays;
 import dev.kvorum.member.request.Lifetime;
 import dev.kvorum.member.request.Protection;
 import dev.kvorum.member.request.Resource;
+import dev.kvorum.member.write.Contention;
 import dev.kvorum.state.request.Compare;
 import dev.kvorum.state.request.Request;
 import dev.kvorum.testing.Await;
@@ -74,14 +75,18 @@ class FairProposalsTest {
     return live;
   }
 
-  /// @return how many of three costly writes are applied before a later put
   private static long costlyWritesAheadOfAPut(LiveMember live) throws Exception {
+    return costlyWritesAheadOfAPut(live, 3);
+  }
+
+  /// @return how many of `count` costly writes are applied before a later put
+  private static long costlyWritesAheadOfAPut(LiveMember live, int count) throws Exception {
     long before = live.member.currentRevision();
     List<CompletableFuture<byte[]>> costly;
     CompletableFuture<byte[]> quiet;
     try (var _ = new HeldApplyLoop(live.member)) {
       long committed = live.member.committedIndex();
-      costly = List.of(compareRevisions(live, "a"), compareRevisions(live, "a"), compareRevisions(live, "a"));
+      costly = IntStream.range(0, count).mapToObj(i -> compareRevisions(live, "a")).toList();
       quiet = put(live, NOISY, "later");
       Await.until("two commits", () -> live.member.committedIndex() >= committed + 2);
     }
@@ -109,12 +114,14 @@ class FairProposalsTest {
   }
 
   @Test
-  void costlyWritesEnterTheLogOneAtATimeWhileThereAreLeases() throws Exception {
+  void besideLeasesOnlyAFloodOfCostlyWritesWaits() throws Exception {
     try (LiveMember live = startWithKeys(true)) {
       live.grant(1, 3_600);
 
-      assertThat(costlyWritesAheadOfAPut(live)).isEqualTo(1);
-      assertThat(live.member.memory().actions(Protection.COSTLY_WRITE)).isEqualTo(2);
+      assertThat(costlyWritesAheadOfAPut(live)).isEqualTo(3);
+      assertThat(live.member.memory().actions(Protection.COSTLY_WRITE)).isZero();
+      assertThat(costlyWritesAheadOfAPut(live, 40)).isBetween(3L, (long) Contention.FLOOD_FACTOR);
+      assertThat(live.member.memory().actions(Protection.COSTLY_WRITE)).isPositive();
     }
   }
 
@@ -133,7 +140,7 @@ class FairProposalsTest {
   @Test
   void aWaitingWriteWhoseClientHasGoneIsNotProposed() throws Exception {
     try (LiveMember live = startWithKeys(true)) {
-      live.grant(1, 3_600);
+      floodBesideAQuietPut(live);
       try (var _ = new HeldApplyLoop(live.member)) {
         var _ = compareRevisions(live, "a");
         Lifetime lifetime = new Lifetime(null, 1);
@@ -143,7 +150,7 @@ class FairProposalsTest {
       }
       LiveMember.await(compareRevisions(live, "a"));
 
-      assertThat(live.all().getCount()).isEqualTo(KEYS + 1);
+      assertThat(live.all().getCount()).isEqualTo(KEYS + FLOOD + 2);
     }
   }
 

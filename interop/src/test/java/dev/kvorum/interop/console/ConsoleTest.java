@@ -129,13 +129,13 @@ class ConsoleTest {
 
   @Test
   void activityShowsTheDelayedClients() throws IOException {
-    // While there is a lease, transactions that compare 32,768 keys enter the log one at a time.
+    // While there is a lease, at most 16 transactions that compare 32,768 keys are in the log.
     KeyRange flood = KeyRange.prefix("/flood/");
     putMany("/flood/", 300);
     Condition exist = new Condition(flood, Condition.Subject.VERSION, Condition.Relation.GREATER, 0L);
     Txn costly = new Txn(Collections.nCopies(120, exist), List.of(Put.of("/flood/last", "")), List.of());
     try (Lease _ = etcd.leases().keep(Duration.ofMinutes(10))) {
-      IntStream.range(0, 32).mapToObj(i -> etcd.keys().submit(costly)).toList().forEach(CompletableFuture::join);
+      IntStream.range(0, 128).mapToObj(i -> etcd.keys().submit(costly)).toList().forEach(CompletableFuture::join);
     }
     etcd.keys().delete(flood);
     open("activity");

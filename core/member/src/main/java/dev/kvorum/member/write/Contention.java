@@ -14,8 +14,9 @@ import java.util.Map;
 /// The first write of a burst looks quiet when it arrives. So a write is judged at its end, and the first write of a
 /// quiet client waits as it does in etcd. The signal then lasts for a request timeout.
 ///
-/// A flood at a third member hides a quiet client among the other members' writes. So each member also tells the others
-/// its [#quietCost].
+/// Quiet clients of other members show in two ways. The applied entries show them beside a flood of any number of
+/// connections, also at an etcd member. But a flood at a third member hides them there. So each member also tells the
+/// others its [#quietCost], which they compare with their heaviest connection.
 public final class Contention {
   public static final int FLOOD_FACTOR = 16;
 
@@ -84,12 +85,13 @@ public final class Contention {
       connection.add(-cost);
       client.add(-cost);
       own.add(-cost);
-      if (mayBeQuiet && (isQuiet(connection, heaviestConnectionCost) || isQuiet(client, heaviestClientCost))) {
+      if (!mayBeQuiet) {
+        return;
+      }
+      if (isQuiet(connection, heaviestConnectionCost) || isQuiet(client, heaviestClientCost)) {
         raise();
       }
-      if (mayBeQuiet) {
-        noteIfQuiet(connection, appliedCost - appliedCostAtArrival);
-      }
+      noteIfQuiet(connection, appliedCost - appliedCostAtArrival);
     }
   }
 
@@ -113,8 +115,11 @@ public final class Contention {
 
   /// A quiet client stops waiting when the windows close. They must stay closed, so any light write renews the cost.
   private void noteIfQuiet(Flow connection, long passedCost) {
-    if (quietCost == 0 ? isQuiet(connection, passedCost) : connection.peak <= 2 * quietCost) {
-      quietCost = quietCost == 0 ? connection.peak : Math.min(quietCost, connection.peak);
+    if (quietCost == 0 && isQuiet(connection, passedCost)) {
+      quietCost = connection.peak;
+    }
+    if (connection.peak <= 2 * quietCost) {
+      quietCost = Math.min(quietCost, connection.peak);
       quietTicksLeft = signalTicks();
     }
   }

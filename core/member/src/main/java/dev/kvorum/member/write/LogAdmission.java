@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// [ProposalWindow], and costly ones enter one at a time. An entry cannot be interrupted, so a costly one is followed
 /// by a pause as long as it took, in which slower members catch up.
 ///
-/// Costly proposals also enter one at a time while there are leases. A renewal waits until all committed entries are
-/// applied, and it can come through any member.
+/// A renewal waits until all committed entries are applied, and it can come through any member. So while there are
+/// leases, a flood of costly proposals waits here, and not in the log. Enough of them enter to keep the apply loop
+/// busy.
 final class LogAdmission {
   private static final int BURSTS_PER_WINDOW = 4;
 
@@ -72,7 +73,10 @@ final class LogAdmission {
   }
 
   private long costlyCapacity() {
-    return contention.isRaised() || state.hasLeases() ? 0 : ProposalWindow.OPEN;
+    if (contention.isRaised()) {
+      return 0;
+    }
+    return state.hasLeases() ? Contention.FLOOD_FACTOR * ProposalCost.costlyMin(config) : ProposalWindow.OPEN;
   }
 
   private FairGate<Proposal> gateOf(Proposal proposal) {

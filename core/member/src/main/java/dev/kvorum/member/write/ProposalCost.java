@@ -45,7 +45,11 @@ record ProposalCost(long ofLog, long ofApply) {
 
   /// See [LogAdmission].
   boolean isCostly(MemberConfig config) {
-    return config.requests().isFair() && ofApply >= COSTLY_WINDOWS * config.batches().windowCost();
+    return config.requests().isFair() && ofApply >= costlyMin(config);
+  }
+
+  static long costlyMin(MemberConfig config) {
+    return COSTLY_WINDOWS * config.batches().windowCost();
   }
 
   Resource resource() {
