@@ -42,7 +42,11 @@ public final class RealPrograms {
     return new Program("release", bin.resolve("etcd"));
   }
 
-  /// The release before the last, whose members tell nothing about their links and disks.
+  public static Program version030() {
+    return new Program("0.3.0", build("build-release", "786c2581").resolve("etcd"));
+  }
+
+  /// The last release whose members tell nothing about their links and disks.
   public static Program version020() {
     return new Program("0.2.0", build("build-release", "156477a").resolve("etcd"));
   }

@@ -19,15 +19,19 @@ record MigrationManual(List<String> removed, Map<String, String> replaced) {
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
   static MigrationManual toLastRelease() throws IOException {
-    return read("Kvorum 0.3.0");
+    return read("Kvorum 1.0.0");
+  }
+
+  static MigrationManual toVersion030() throws IOException {
+    return read("Kvorum 1.0.0", "Kvorum 0.3.0");
   }
 
   static MigrationManual toVersion020() throws IOException {
-    return read("Kvorum 0.3.0", "Kvorum 0.2.0");
+    return read("Kvorum 1.0.0", "Kvorum 0.3.0", "Kvorum 0.2.0");
   }
 
   static MigrationManual toEtcd() throws IOException {
-    return read("Kvorum 0.3.0", "Kvorum 0.2.0", "etcd 3.7");
+    return read("Kvorum 1.0.0", "Kvorum 0.3.0", "Kvorum 0.2.0", "etcd 3.7");
   }
 
   private static MigrationManual read(String... programs) throws IOException {

@@ -36,6 +36,7 @@ class WayBackTest {
   @Test
   void theManualRemovesExactlyTheFlagsThatEachReleaseLacks() throws IOException {
     requireExactFlags(MigrationManual.toLastRelease(), RealPrograms.lastRelease());
+    requireExactFlags(MigrationManual.toVersion030(), RealPrograms.version030());
     requireExactFlags(MigrationManual.toVersion020(), RealPrograms.version020());
   }
 
@@ -49,7 +50,8 @@ class WayBackTest {
     List<String> ours = flagsInHelp(SERVER);
     List<String> documented = flagsInHelp(older);
     List<String> lacking = ours.stream().filter(flag -> !documented.contains(flag) && refuses(older, flag)).toList();
-    assertThat(ours.stream().filter(manual::removes)).isNotEmpty().containsExactlyElementsOf(lacking);
+    assertThat(ours).contains("--self-heal");
+    assertThat(ours.stream().filter(manual::removes)).containsExactlyElementsOf(lacking);
   }
 
   private static List<String> flagsInHelp(Program program) {
@@ -66,8 +68,16 @@ class WayBackTest {
   @LongTier
   @SeededTest
   void aClusterOfTheLastReleaseIsUpgradedAndMovesBack(long seed) throws Exception {
-    Program release = RealPrograms.lastRelease();
-    MigrationManual manual = MigrationManual.toLastRelease();
+    upgradeAndMoveBack(RealPrograms.lastRelease(), MigrationManual.toLastRelease(), seed);
+  }
+
+  @LongTier
+  @SeededTest
+  void aClusterOfVersion030IsUpgradedAndMovesBack(long seed) throws Exception {
+    upgradeAndMoveBack(RealPrograms.version030(), MigrationManual.toVersion030(), seed);
+  }
+
+  private void upgradeAndMoveBack(Program release, MigrationManual manual, long seed) throws Exception {
     SplittableRandom random = new SplittableRandom(seed);
     try (AllFeaturesCluster members = new AllFeaturesCluster(directory)) {
       members.foundVoters(release, manual::change);
