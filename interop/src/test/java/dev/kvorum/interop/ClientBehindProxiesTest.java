@@ -56,7 +56,7 @@ class ClientBehindProxiesTest {
   }
 
   private static Etcd connect(ReverseProxy proxy) {
-    return Etcd.connect(Settings.of(proxy.endpoint()).within(TIMEOUT));
+    return Etcd.connect(Settings.of(proxy.address()).within(TIMEOUT));
   }
 
   @ParameterizedTest

@@ -1,19 +1,13 @@
 package dev.kvorum.interop;
 
-import dev.kvorum.rig.ChildProcess;
-import dev.kvorum.testing.Await;
-import dev.kvorum.testing.Ports;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
 /// An HTTP/2 proxy on a loopback port, before one server. Its limits are small, so that a short test reaches them.
-final class ReverseProxy extends ChildProcess {
+final class ReverseProxy extends ProxyProcess {
   /// After this many calls, nginx and nghttpx end a connection with GOAWAY.
   static final int CALLS_PER_CONNECTION = 10;
 
@@ -25,23 +19,15 @@ final class ReverseProxy extends ChildProcess {
     NGHTTPX
   }
 
-  private final int port = Ports.reserve();
-
   ReverseProxy(Kind kind, Path directory, int serverPort) throws IOException {
-    super(kind.name(), directory.resolve("proxy.log"));
+    super(kind.name(), directory);
     List<String> command =
         switch (kind) {
           case NGINX -> nginx(directory, serverPort);
           case HAPROXY -> haproxy(directory, serverPort);
           case NGHTTPX -> nghttpx(serverPort);
         };
-    launch(command, Map.of());
-    Await.until(() -> kind + " listens:\n" + logTail(), Await.LONG, () -> hasEnded() || isListening());
-    requireNotEnded();
-  }
-
-  String endpoint() {
-    return "127.0.0.1:" + port;
+    listen(command, Map.of());
   }
 
   private List<String> nginx(Path directory, int serverPort) throws IOException {
@@ -54,7 +40,7 @@ final class ReverseProxy extends ChildProcess {
           server { listen %s http2; location / { grpc_pass grpc://127.0.0.1:%d; } }
         }
         """
-            .formatted(CALLS_PER_CONNECTION, STREAMS_MAX, endpoint(), serverPort);
+            .formatted(CALLS_PER_CONNECTION, STREAMS_MAX, address(), serverPort);
     Path file = Files.writeString(directory.resolve("nginx.conf"), config);
     return List.of(program("nginx"), "-e", "stderr", "-p", directory.toString(), "-c", file.toString());
   }
@@ -73,7 +59,7 @@ final class ReverseProxy extends ChildProcess {
           bind %s proto h2
           server member 127.0.0.1:%d proto h2
         """
-            .formatted(STREAMS_MAX, endpoint(), serverPort);
+            .formatted(STREAMS_MAX, address(), serverPort);
     Path file = Files.writeString(directory.resolve("haproxy.cfg"), config);
     return List.of(program("haproxy"), "-db", "-f", file.toString());
   }
@@ -89,20 +75,5 @@ final class ReverseProxy extends ChildProcess {
         "--frontend-max-requests=" + CALLS_PER_CONNECTION,
         "--frontend-http2-max-concurrent-streams=" + STREAMS_MAX,
         "--frontend-http2-decoder-dynamic-table-size=0");
-  }
-
-  /// Debian installs the proxies in a directory that is not on every user's path.
-  private static String program(String name) {
-    Path installed = Path.of("/usr/sbin", name);
-    return Files.isExecutable(installed) ? installed.toString() : name;
-  }
-
-  private boolean isListening() throws IOException {
-    try {
-      new Socket(InetAddress.getLoopbackAddress(), port).close();
-      return true;
-    } catch (ConnectException e) {
-      return false;
-    }
   }
 }

@@ -2,16 +2,11 @@ package dev.kvorum.interop.twin;
 
 import static dev.kvorum.testing.Arguments.word;
 
-import dev.kvorum.rig.ChildProcess;
+import dev.kvorum.interop.ProxyProcess;
 import dev.kvorum.rig.Conditions;
 import dev.kvorum.rig.Node;
-import dev.kvorum.testing.Await;
-import dev.kvorum.testing.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ConnectException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,24 +14,19 @@ import java.util.List;
 import java.util.Map;
 
 /// The process of a [Route]. It keeps its default buffers and windows, but has no timeout for a quiet stream.
-final class Proxy extends ChildProcess {
+final class Proxy extends ProxyProcess {
   private final Setting setting;
   private final Path directory;
-  private final int port = Ports.reserve();
 
   /// @param directory for its configuration and its log
   Proxy(Setting setting, Path directory) {
-    super(word(setting.route()), directory.resolve("proxy.log"));
+    super(word(setting.route()), directory);
     this.setting = setting;
     this.directory = directory;
   }
 
   String url() {
     return "http://" + address();
-  }
-
-  private String address() {
-    return "127.0.0.1:" + port;
   }
 
   /// Returns when it listens.
@@ -54,9 +44,7 @@ final class Proxy extends ChildProcess {
           case DIRECT -> throw new IllegalStateException("a direct route has no proxy");
         };
     long limit = (long) setting.memoryMebibytes() << 20;
-    launch(command, setting.route() == Route.GRPC_PROXY && limit > 0 ? Conditions.memoryVariables(limit) : Map.of());
-    Await.slowly(() -> this + " listens:\n" + logTail(), Await.LONG, () -> hasEnded() || isListening());
-    requireNotEnded();
+    listen(command, setting.route() == Route.GRPC_PROXY && limit > 0 ? Conditions.memoryVariables(limit) : Map.of());
   }
 
   private List<String> grpcProxy(Node member) {
@@ -124,20 +112,5 @@ final class Proxy extends ChildProcess {
 
   private static String addressOf(Node member) {
     return member.clientUrl().substring("http://".length());
-  }
-
-  /// Debian installs the proxies in a directory that is not on every user's path.
-  private static String program(String name) {
-    Path installed = Path.of("/usr/sbin", name);
-    return Files.isExecutable(installed) ? installed.toString() : name;
-  }
-
-  private boolean isListening() throws IOException {
-    try {
-      new Socket(InetAddress.getLoopbackAddress(), port).close();
-      return true;
-    } catch (ConnectException e) {
-      return false;
-    }
   }
 }

@@ -208,22 +208,20 @@ class MemoryCeilingTest {
 
   @Test
   void whatIsCompactedWhileItIsBeingReadIsReadToItsEnd() throws Exception {
-    StalledRange reader = new StalledRange(channel(), everything().build());
+    UnreadRange reader = new UnreadRange(channel(), everything().build()).awaitBegin();
     KVGrpc.KVBlockingStub kv = kv();
     long revision = write(kv, 1).getHeader().getRevision();
     kv.compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
-    reader.readOn();
-    assertIsEverything(reader.answer.get(60, TimeUnit.SECONDS));
+    assertIsEverything(reader.read());
   }
 
   @Test
   void aClientThatDoesNotReadIsGivenUp() throws Exception {
     stop();
     start("hasty", TimeUnit.MILLISECONDS.toNanos(50));
-    StalledRange reader = new StalledRange(channel(), everything().build());
+    UnreadRange reader = new UnreadRange(channel(), everything().build()).awaitBegin();
     awaitNoneRunning();
-    reader.readOn(); // gRPC tells of the end behind what has come before
-    assertThatThrownBy(() -> reader.answer.get(60, TimeUnit.SECONDS))
+    assertThatThrownBy(reader::read) // gRPC tells of the end behind what has come before
         .hasCauseInstanceOf(StatusRuntimeException.class)
         .hasMessageContaining("CANCELLED");
   }
@@ -234,8 +232,8 @@ class MemoryCeilingTest {
 
   @Test
   void aClientThatGoesAwayInTheMiddleLeavesNothingBehind() throws Exception {
-    StalledRange reader = new StalledRange(channel(), everything().build());
-    reader.call.cancel("enough", null);
+    UnreadRange reader = new UnreadRange(channel(), everything().build()).awaitBegin();
+    reader.cancel();
     assertIsEverything(kv().range(everything().build()));
   }
 
@@ -365,42 +363,6 @@ class MemoryCeilingTest {
       WatchCreateRequest.Builder create =
           WatchCreateRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).setStartRevision(from);
       call.sendMessage(WatchRequest.newBuilder().setCreateRequest(create).build());
-    }
-  }
-
-  /// A range whose answer has begun and is not read.
-  private static final class StalledRange {
-    final ClientCall<RangeRequest, RangeResponse> call;
-    final CompletableFuture<RangeResponse> answer = new CompletableFuture<>();
-
-    StalledRange(ManagedChannel channel, RangeRequest request) throws Exception {
-      call = channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
-      CompletableFuture<Void> begun = new CompletableFuture<>();
-      call.start(
-          new ClientCall.Listener<>() {
-            @Override
-            public void onHeaders(Metadata headers) {
-              begun.complete(null);
-            }
-
-            @Override
-            public void onMessage(RangeResponse message) {
-              answer.complete(message);
-            }
-
-            @Override
-            public void onClose(Status status, Metadata trailers) {
-              answer.completeExceptionally(status.asRuntimeException());
-            }
-          },
-          new Metadata());
-      call.sendMessage(request);
-      call.halfClose();
-      begun.get(30, TimeUnit.SECONDS);
-    }
-
-    void readOn() {
-      call.request(2);
     }
   }
 

@@ -11,11 +11,7 @@ import dev.kvorum.env.Failpoints;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.Protection;
 import dev.kvorum.testing.Await;
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -27,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -114,7 +109,7 @@ class SlowReadersTest {
       all.add(new UnreadRange(channels.get(), request));
     }
     for (UnreadRange each : all) {
-      each.begun.get(20, TimeUnit.SECONDS);
+      each.awaitBegin();
     }
     return all;
   }
@@ -222,39 +217,5 @@ class SlowReadersTest {
 
   private static String response(Socket socket) throws IOException {
     return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-  }
-
-  private static final class UnreadRange extends ClientCall.Listener<RangeResponse> {
-    final CompletableFuture<Void> begun = new CompletableFuture<>();
-    private final CompletableFuture<RangeResponse> answer = new CompletableFuture<>();
-    private final ClientCall<RangeRequest, RangeResponse> call;
-
-    UnreadRange(ManagedChannel channel, RangeRequest request) {
-      call = channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
-      call.start(this, new Metadata());
-      call.sendMessage(request);
-      call.halfClose();
-    }
-
-    RangeResponse read() throws Exception {
-      call.request(2);
-      return answer.get(20, TimeUnit.SECONDS);
-    }
-
-    @Override
-    public void onHeaders(Metadata headers) {
-      begun.complete(null);
-    }
-
-    @Override
-    public void onMessage(RangeResponse message) {
-      answer.complete(message);
-    }
-
-    @Override
-    public void onClose(Status status, Metadata trailers) {
-      begun.completeExceptionally(status.asRuntimeException());
-      answer.completeExceptionally(status.asRuntimeException());
-    }
   }
 }
