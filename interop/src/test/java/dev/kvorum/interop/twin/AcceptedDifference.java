@@ -17,7 +17,15 @@ enum AcceptedDifference {
     @Override
     boolean covers(Scenario scenario, Finding finding) {
       return finding.activity().kind() == Kind.PUT
-          && finding.detail().matches("Unavailable [^;]*previous leader failure, on etcd \\[DeadlineExceeded]");
+          && finding.detail().matches("Unavailable [^;]*previous leader failure, on etcd \\[DeadlineExceeded [^,]*]");
+    }
+  },
+  WRITE_WAITS_FOR_A_LEADER("The write is kept for the next leader, and is not sent to the lost one.") {
+    @Override
+    boolean covers(Scenario scenario, Finding finding) {
+      return finding.activity().kind() == Kind.PUT
+          && (scenario.fault() == Fault.CUT || scenario.fault().restarts())
+          && finding.detail().matches("[^,]*context deadline exceeded, on etcd \\[[^,]*etcdserver: request timed out]");
     }
   };
 

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class AcceptedDifferenceTest {
@@ -42,12 +43,35 @@ class AcceptedDifferenceTest {
   void aWriteMayFailEarlyOnlyIfWritesTimeOutOnEtcd() {
     Activity put = new Activity(Library.GO, 1, Kind.PUT);
     String early = "Unavailable etcdserver: request timed out, possibly due to previous leader failure";
-    for (Map<String, String> errors : List.of(Map.<String, String>of(), Map.of("DeadlineExceeded", "late"))) {
+    Map<String, String> timeout = Map.of("DeadlineExceeded", "DeadlineExceeded context deadline exceeded");
+    for (Map<String, String> errors : List.of(Map.<String, String>of(), timeout)) {
       Observation etcd = new Observation(null, 9, 9 - errors.size(), Duration.ZERO, errors);
       Observation here = new Observation(null, 9, 8, Duration.ZERO, Map.of("Unavailable", early));
       Finding finding = new Judge(Duration.ZERO).compare(Map.of(put, etcd), Map.of(put, here)).getFirst();
       assertThat(AcceptedDifference.of(Scenarios.draw(1, 0), finding).isEmpty()).isEqualTo(errors.isEmpty());
     }
+  }
+
+  @Test
+  void aWriteMayWaitInVainForALeaderOnlyIfWritesTimeOutOnEtcd() {
+    assertThat(acceptsDeadline(Fault.CUT, "Unavailable etcdserver: request timed out")).isTrue();
+    assertThat(acceptsDeadline(Fault.CUT, "Unavailable etcdserver: no leader")).isFalse();
+    assertThat(acceptsDeadline(Fault.NONE, "Unavailable etcdserver: request timed out")).isFalse();
+  }
+
+  private static boolean acceptsDeadline(Fault fault, String errorOnEtcd) {
+    Scenario scenario =
+        IntStream.iterate(0, number -> number + 1)
+            .mapToObj(number -> Scenarios.draw(1, number))
+            .filter(each -> each.fault() == fault)
+            .findFirst()
+            .orElseThrow();
+    Activity put = new Activity(Library.GO, 1, Kind.PUT);
+    String deadline = "DeadlineExceeded context deadline exceeded";
+    Observation etcd = new Observation(null, 9, 8, Duration.ZERO, Map.of("Unavailable", errorOnEtcd));
+    Observation here = new Observation(null, 9, 8, Duration.ZERO, Map.of("DeadlineExceeded", deadline));
+    Finding finding = new Judge(Duration.ZERO).compare(Map.of(put, etcd), Map.of(put, here)).getFirst();
+    return AcceptedDifference.of(scenario, finding).isPresent();
   }
 
   @Test

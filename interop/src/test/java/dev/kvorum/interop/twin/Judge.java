@@ -111,7 +111,7 @@ record Judge(Duration outageMargin) {
       return List.of(new Finding(activity, Harm.LOST, here.loss()));
     }
     List<Finding> findings = new ArrayList<>();
-    String onEtcd = ", on etcd " + new TreeSet<>(etcd.errors().keySet());
+    String onEtcd = ", on etcd " + new TreeSet<>(etcd.errors().values());
     newErrors.forEach((errorClass, text) -> findings.add(new Finding(activity, Harm.ERROR, errorClass, text + onEtcd)));
     if (here.unserved() - etcd.unserved() > Math.max(UNSERVED_MARGIN, UNSERVED_SHARE * here.sent())) {
       String detail = "%d of %d, on etcd %d of %d".formatted(here.served(), here.sent(), etcd.served(), etcd.sent());
