@@ -9,10 +9,12 @@ import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
 import dev.kvorum.api.etcdserverpb.MoveLeaderRequest;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.Member;
+import dev.kvorum.member.config.BatchSizes;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Delays;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.request.Resource;
+import dev.kvorum.member.write.Contention;
 import dev.kvorum.state.request.Request;
 import java.util.List;
 import java.util.Objects;
@@ -23,7 +25,10 @@ class LargeRevocationsTest {
   private static final int KEYS = 16_384;
   private static final int KEYS_PER_TXN = 128;
 
-  private final Stage stage = new Stage(1, Scenarios.quiet(false));
+  /// With this window, the revocation of one lease is a flood.
+  private static final int WINDOW_COST = BatchSizes.DEFAULT.windowCost() / Contention.FLOOD_FACTOR;
+
+  private final Stage stage = new Stage(1, Scenarios.withWindow(WINDOW_COST));
   private final Cluster cluster = stage.cluster;
 
   private static void attachKeys(Member member, long lease) {
