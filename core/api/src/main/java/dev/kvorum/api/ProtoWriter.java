@@ -176,7 +176,7 @@ public final class ProtoWriter {
   /// Fields that are encoded already, tags included, appended to the message (or open sub-message) being written.
   public void append(byte[] array, int offset, int length) {
     Objects.checkFromIndexSize(offset, length, array.length);
-    if (length < SPLICE_BYTES_MIN) {
+    if (length < SPLICE_BYTES_MIN || measuredBytes != UNMEASURED) {
       ensure(length);
       System.arraycopy(array, offset, buffer, position, length);
       position += length;

@@ -3,9 +3,7 @@ package dev.kvorum.proxy;
 import dev.kvorum.api.etcdserverpb.ResponseHeader;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
-import dev.kvorum.api.mvccpb.Event;
 import io.grpc.Status;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// One watch as its client sees it: keys, and the revision from which it wants events. The client does not notice when
@@ -61,6 +59,11 @@ final class Follower {
     return source;
   }
 
+  /// Whether it starts after the current revision, which only a member knows.
+  boolean startsNow() {
+    return nextRevision == 0;
+  }
+
   boolean isConfirmed() {
     return confirmation == null;
   }
@@ -79,14 +82,14 @@ final class Follower {
     joinOrCatchUp();
   }
 
-  /// Called whenever the target has been created, or the follower's own watch has advanced.
+  /// Called whenever the target has been created, or the follower's own watch has been created or has advanced.
   void joinOrCatchUp() {
     UpstreamWatch shared = target;
     if (shared == null || !shared.isCreated()) {
       return;
     }
     long position = position();
-    if ((position == 0 && source == null) || shared.hasSentNothingFrom(position)) {
+    if (shared.hasSentNothingFrom(position)) {
       leaveSource();
       target = null;
       follow(shared);
@@ -102,7 +105,7 @@ final class Follower {
     follow(client.upstream().watch(keys, nextRevision, () -> {}));
   }
 
-  private void follow(UpstreamWatch watch) {
+  void follow(UpstreamWatch watch) {
     source = watch;
     watch.add(this);
     if (wantsProgress) {
@@ -179,17 +182,13 @@ final class Follower {
     }
   }
 
-  /// @param encoded the same as `response`
-  void sendEvents(WatchResponse response, SharedResponse encoded) {
-    isBetweenFragments = response.getFragment();
-    if (encoded.firstRevision() >= nextRevision) {
+  /// @param encoded `head` with all `events`
+  void sendEvents(WatchResponse head, EncodedEvents events, SharedResponse encoded) {
+    isBetweenFragments = head.getFragment();
+    if (events.firstRevision() >= nextRevision) {
       client.backlog().add(this, encoded);
-      return;
-    }
-    List<Event> wanted =
-        response.getEventsList().stream().filter(event -> event.getKv().getModRevision() >= nextRevision).toList();
-    if (!wanted.isEmpty()) {
-      client.backlog().add(this, new SharedResponse(response.toBuilder().clearEvents().addAllEvents(wanted).build()));
+    } else if (events.lastRevision() >= nextRevision) {
+      client.backlog().add(this, new SharedResponse(head, events.from(nextRevision)));
     }
   }
 

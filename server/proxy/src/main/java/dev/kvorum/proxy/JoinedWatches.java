@@ -16,6 +16,9 @@ import java.util.Map;
 /// revision 14. A follower from revision 15 or later joins at once. A follower from revision 12 joins after its own
 /// watch has delivered that event.
 ///
+/// A follower without a start revision must not get a write that was acknowledged before it, and the shared watch may
+/// not have delivered that write yet. So the follower first has a watch of its own, whose creation tells the revision.
+///
 /// A watch with a token stays on its client's stream, because only the members can check its permissions. So does a
 /// watch with fragments.
 ///
@@ -74,6 +77,12 @@ final class JoinedWatches implements ServerCallAdapter.Handler {
     if (watch == null) {
       watch = nextStream(follower.client()).watch(keys, 0, () -> watches.remove(subject));
       watches.put(subject, watch);
+      if (follower.startsNow()) {
+        follower.follow(watch);
+        return;
+      }
+    } else if (follower.startsNow()) {
+      follower.follow(watch.stream().watch(keys, 0, () -> {}));
     }
     follower.approach(watch);
   }

@@ -5,22 +5,14 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import dev.kvorum.api.etcdserverpb.Compare;
 import dev.kvorum.api.etcdserverpb.DeleteRangeRequest;
-import dev.kvorum.api.etcdserverpb.DeleteRangeResponse;
 import dev.kvorum.api.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kvorum.api.etcdserverpb.PutRequest;
-import dev.kvorum.api.etcdserverpb.PutResponse;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
-import dev.kvorum.api.etcdserverpb.RangeResponse;
-import dev.kvorum.api.etcdserverpb.RangeStreamResponse;
 import dev.kvorum.api.etcdserverpb.RequestOp;
-import dev.kvorum.api.etcdserverpb.ResponseOp;
 import dev.kvorum.api.etcdserverpb.TxnRequest;
-import dev.kvorum.api.etcdserverpb.TxnResponse;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
-import dev.kvorum.api.etcdserverpb.WatchResponse;
-import dev.kvorum.api.mvccpb.Event;
-import dev.kvorum.api.mvccpb.KeyValue;
+import dev.kvorum.proxy.PrefixRemoval.Type;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -54,24 +46,23 @@ final class Namespace {
   Map<String, Rewriting> methods() {
     return Map.of(
         "etcdserverpb.KV/Range",
-        rewriting(RangeRequest.parser(), this::outer, RangeResponse.parser(), this::inner),
+        rewriting(RangeRequest.parser(), this::outer, Type.RANGE),
         "etcdserverpb.KV/RangeStream",
-        rewriting(RangeRequest.parser(), this::outer, RangeStreamResponse.parser(), this::inner),
+        rewriting(RangeRequest.parser(), this::outer, Type.RANGE_STREAM),
         "etcdserverpb.KV/Put",
-        rewriting(PutRequest.parser(), this::outer, PutResponse.parser(), this::inner),
+        rewriting(PutRequest.parser(), this::outer, Type.PUT),
         "etcdserverpb.KV/DeleteRange",
-        rewriting(DeleteRangeRequest.parser(), this::outer, DeleteRangeResponse.parser(), this::inner),
+        rewriting(DeleteRangeRequest.parser(), this::outer, Type.DELETE_RANGE),
         "etcdserverpb.KV/Txn",
-        rewriting(TxnRequest.parser(), this::outer, TxnResponse.parser(), this::inner),
+        rewriting(TxnRequest.parser(), this::outer, Type.TXN),
         "etcdserverpb.Watch/Watch",
-        rewriting(WatchRequest.parser(), this::outer, WatchResponse.parser(), this::inner),
+        rewriting(WatchRequest.parser(), this::outer, Type.WATCH),
         "etcdserverpb.Lease/LeaseTimeToLive",
         new Rewriting(UnaryOperator.identity(), Rewriting.of(LeaseTimeToLiveResponse.parser(), this::inner)));
   }
 
-  private static <Q extends MessageLite, A extends MessageLite> Rewriting rewriting(
-      Parser<Q> requests, Function<Q, MessageLite> outer, Parser<A> answers, Function<A, MessageLite> inner) {
-    return new Rewriting(Rewriting.of(requests, outer), Rewriting.of(answers, inner));
+  private <Q extends MessageLite> Rewriting rewriting(Parser<Q> requests, Function<Q, MessageLite> outer, Type answer) {
+    return new Rewriting(Rewriting.of(requests, outer), PrefixRemoval.from(answer, prefix.size()));
   }
 
   // ---- On the way to the cluster ----
@@ -130,58 +121,6 @@ final class Namespace {
   }
 
   // ---- On the way back ----
-
-  private KeyValue inner(KeyValue outer) {
-    return outer.toBuilder().setKey(outer.getKey().substring(prefix.size())).build();
-  }
-
-  private RangeResponse inner(RangeResponse answer) {
-    RangeResponse.Builder inner = answer.toBuilder().clearKvs();
-    answer.getKvsList().forEach(kv -> inner.addKvs(inner(kv)));
-    return inner.build();
-  }
-
-  private RangeStreamResponse inner(RangeStreamResponse answer) {
-    return answer.hasRangeResponse()
-        ? answer.toBuilder().setRangeResponse(inner(answer.getRangeResponse())).build()
-        : answer;
-  }
-
-  private PutResponse inner(PutResponse answer) {
-    return answer.hasPrevKv() ? answer.toBuilder().setPrevKv(inner(answer.getPrevKv())).build() : answer;
-  }
-
-  private DeleteRangeResponse inner(DeleteRangeResponse answer) {
-    DeleteRangeResponse.Builder inner = answer.toBuilder().clearPrevKvs();
-    answer.getPrevKvsList().forEach(kv -> inner.addPrevKvs(inner(kv)));
-    return inner.build();
-  }
-
-  private TxnResponse inner(TxnResponse answer) {
-    TxnResponse.Builder inner = answer.toBuilder().clearResponses();
-    answer.getResponsesList().forEach(op -> inner.addResponses(inner(op)));
-    return inner.build();
-  }
-
-  private ResponseOp inner(ResponseOp op) {
-    return switch (op.getResponseCase()) {
-      case RESPONSE_RANGE -> ResponseOp.newBuilder().setResponseRange(inner(op.getResponseRange())).build();
-      case RESPONSE_PUT -> ResponseOp.newBuilder().setResponsePut(inner(op.getResponsePut())).build();
-      case RESPONSE_DELETE_RANGE ->
-          ResponseOp.newBuilder().setResponseDeleteRange(inner(op.getResponseDeleteRange())).build();
-      case RESPONSE_TXN -> ResponseOp.newBuilder().setResponseTxn(inner(op.getResponseTxn())).build();
-      case RESPONSE_NOT_SET -> op;
-    };
-  }
-
-  private WatchResponse inner(WatchResponse answer) {
-    WatchResponse.Builder inner = answer.toBuilder().clearEvents();
-    for (Event event : answer.getEventsList()) {
-      Event.Builder seen = event.toBuilder().setKv(inner(event.getKv()));
-      inner.addEvents(event.hasPrevKv() ? seen.setPrevKv(inner(event.getPrevKv())) : seen);
-    }
-    return inner.build();
-  }
 
   /// Hides the lease's keys outside the prefix.
   private LeaseTimeToLiveResponse inner(LeaseTimeToLiveResponse answer) {

@@ -38,22 +38,31 @@ final class ResponseMemory {
     return budget.usedBytes() + bytes <= budget.limitBytes() / 2;
   }
 
+  boolean fitsBudget(int size) {
+    return size <= SMALL_BYTES || budget.usedBytes() + size <= budget.limitBytes();
+  }
+
   /// Why a response is never accepted; null if it is.
   ///
-  /// @param isParsed whether the proxy must parse it, which takes a multiple of its size
-  @Nullable Status refusal(int size, boolean isParsed) {
+  /// @param isHeld whether the proxy must hold it as a whole. A namespace needs a second copy for a moment
+  @Nullable Status refusal(int size, boolean isHeld) {
     if (size > messageBytesMax) {
       return Status.RESOURCE_EXHAUSTED.withDescription(
           "grpc: received message larger than max (" + size + " vs. " + messageBytesMax + ")");
     }
-    if (isParsed && size > budget.limitBytes() / 2) {
+    if (isHeld && size > budget.limitBytes()) {
       budget.count(Protection.REFUSAL);
-      return Status.RESOURCE_EXHAUSTED.withDescription("the proxy has no memory for a response of " + size + " bytes");
+      return noMemoryFor(size);
     }
     return null;
   }
 
-  /// Whether there is room now for a response that cannot be passed on in pieces. Such responses take turns.
+  static Status noMemoryFor(int size) {
+    return Status.RESOURCE_EXHAUSTED.withDescription("the proxy has no memory for a response of " + size + " bytes");
+  }
+
+  /// Whether there is room now for a response that cannot be passed on in pieces. Such responses take turns. The
+  /// largest need a budget that is three quarters free.
   ///
   /// @param waiter after false, it is run when it should ask again, until it gets true or calls [#stopWaiting]. It must
   ///     not block
@@ -62,7 +71,7 @@ final class ResponseMemory {
       return true;
     }
     boolean isFirst = waiters.isEmpty() || waiters.getFirst().equals(waiter);
-    if (isFirst && budget.usedBytes() + size <= budget.answerBytesMax()) {
+    if (isFirst && budget.usedBytes() <= Math.max(budget.answerBytesMax() - size, budget.limitBytes() / 4)) {
       stopWaiting(waiter);
       return true;
     }

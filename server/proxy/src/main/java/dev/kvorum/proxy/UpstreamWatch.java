@@ -74,7 +74,6 @@ final class UpstreamWatch {
     candidates.add(follower);
   }
 
-  /// A client that joins later is told that its watch starts at the current revision of this one.
   void add(Follower follower) {
     candidates.remove(follower);
     followers.add(follower);
@@ -107,23 +106,21 @@ final class UpstreamWatch {
     header = at;
     nextRevision = nextRevision == 0 ? at.getRevision() + 1 : nextRevision;
     quietFromRevision = nextRevision;
-    for (Follower follower : followers) {
-      follower.confirm(at);
-      if (follower.isCatchingUp()) {
-        stream.progress().request();
-      }
+    followers.forEach(follower -> follower.confirm(at));
+    dependents().forEach(Follower::joinOrCatchUp);
+    if (followers.stream().anyMatch(Follower::isCatchingUp)) {
+      stream.progress().request();
     }
-    List.copyOf(candidates).forEach(Follower::joinOrCatchUp);
   }
 
-  void events(WatchResponse response) {
+  void events(WatchResponse head, EncodedEvents events) {
     metrics.proxySharedAnswers.add(joined);
-    SharedResponse encoded = new SharedResponse(response);
-    followers.forEach(follower -> follower.sendEvents(response, encoded));
-    if (!response.getFragment()) {
+    SharedResponse encoded = new SharedResponse(head, events);
+    followers.forEach(follower -> follower.sendEvents(head, events, encoded));
+    if (!head.getFragment()) {
       // While a watch catches up, the member's headers are ahead of its events.
-      quietFromRevision = response.getEventsList().getLast().getKv().getModRevision() + 1;
-      advance(response.getHeader(), quietFromRevision);
+      quietFromRevision = events.lastRevision() + 1;
+      advance(head.getHeader(), quietFromRevision);
     }
   }
 
@@ -148,9 +145,7 @@ final class UpstreamWatch {
       header = at;
       nextRevision = next;
     }
-    if (!stream.isShared()) {
-      List.copyOf(followers).forEach(Follower::joinOrCatchUp);
-    }
+    followers.stream().filter(Follower::isCatchingUp).toList().forEach(Follower::joinOrCatchUp);
   }
 
   /// The member has refused or cancelled the watch.

@@ -1,6 +1,7 @@
 package dev.kvorum.proxy;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.kvorum.api.WireFormatException;
 import dev.kvorum.api.etcdserverpb.ResponseHeader;
 import dev.kvorum.api.etcdserverpb.WatchCancelRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
@@ -171,6 +172,11 @@ final class UpstreamWatches implements ResponseReader.Listener {
   public Delivery onMessageStart(int size) {
     hasAnswered = true;
     Status refusal = context.memory().refusal(size, true);
+    if (refusal == null && isShared() && !context.memory().fitsBudget(size)) {
+      // A shared stream cannot wait. Its followers resume on their own streams, which take turns.
+      context.memory().budget().count(Protection.WATCH_WAIT);
+      refusal = ResponseMemory.noMemoryFor(size);
+    }
     if (refusal != null) {
       call.cancel(refusal);
       return Delivery.LATER;
@@ -200,14 +206,17 @@ final class UpstreamWatches implements ResponseReader.Listener {
   public void onMessage(byte[] message) {
     refund();
     try {
-      handle(WatchResponse.parseFrom(context.rewriting().answer(message)));
-    } catch (InvalidProtocolBufferException | StatusRuntimeException e) {
+      byte[] response = context.rewriting().answer(message);
+      EncodedEvents events = EncodedEvents.of(response);
+      handle(WatchResponse.parser().parseFrom(response, 0, events.start()), events);
+    } catch (InvalidProtocolBufferException | WireFormatException | StatusRuntimeException e) {
       call.cancel(Status.INTERNAL.withDescription("the member's response is malformed: " + e.getMessage()));
     }
     context.slowWatchers().relievePressure();
   }
 
-  private void handle(WatchResponse response) {
+  /// @param response without its events
+  private void handle(WatchResponse response, EncodedEvents events) {
     if (!response.getCreated() && response.getWatchId() == OF_THE_STREAM) {
       progress.reported(() -> reported(response.getHeader()));
       return;
@@ -220,8 +229,8 @@ final class UpstreamWatches implements ResponseReader.Listener {
       watch.cancelled(response);
     } else if (response.getCreated()) {
       watch.created(response.getHeader());
-    } else if (response.getEventsCount() > 0) {
-      watch.events(response);
+    } else if (events.size() > 0) {
+      watch.events(response, events);
     } else {
       watch.notified(response.getHeader());
     }

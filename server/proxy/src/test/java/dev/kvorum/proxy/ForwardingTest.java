@@ -115,6 +115,18 @@ class ForwardingTest {
   }
 
   @Test
+  void aListInANamespaceMayTakeTheWholeBudget() throws Exception {
+    try (ProxiedMember proxy = new ProxiedMember("--namespace=ns/")) {
+      int keys = ProxiedMember.BUDGET_BYTES / VALUE_BYTES;
+      fill(proxy, "ns/k", keys);
+      assertComplete(list(proxy), keys);
+
+      fill(proxy, "ns/k", keys + 1);
+      assertThat(list(proxy).end().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+    }
+  }
+
+  @Test
   void aWriteWhoseResponseIsDroppedDoesNotLookRefused() throws Exception {
     try (ProxiedMember proxy = new ProxiedMember("--max-recv-bytes=1000")) {
       fill(proxy, "k", 1);

@@ -9,6 +9,7 @@ import dev.kvorum.api.etcdserverpb.WatchGrpc;
 import dev.kvorum.api.etcdserverpb.WatchProgressRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
+import dev.kvorum.client.KeyRange;
 import dev.kvorum.member.request.Protection;
 import dev.kvorum.proxy.ProxiedMember.Call;
 import dev.kvorum.testing.Await;
@@ -106,6 +107,49 @@ class JoinedWatchesTest {
       assertEvents(watch.getKey(), watch.getValue(), last);
     }
     Await.equal(1L, () -> proxy.memberMetric(WATCHERS));
+  }
+
+  @Test
+  void aWatchWithoutARevisionStartsAfterEveryAcknowledgedWrite() throws Exception {
+    watch("k", 0);
+    for (int i = 0; i < 50; i++) {
+      long acknowledged = proxy.put(i % 2 == 0 ? "other" : "k", 1);
+      Call<WatchRequest, WatchResponse> late = proxy.call(WatchGrpc.getWatchMethod()).send(create("k", 0));
+      assertThat(late.next().getHeader().getRevision()).isEqualTo(acknowledged);
+      long next = proxy.put("k", 1);
+      assertEvents(late, next, next);
+    }
+    Await.equal(1L, () -> proxy.memberMetric(WATCHERS));
+  }
+
+  /// The ranges differ, so each response travels on another shared stream.
+  @Test
+  void responsesOfNearlyTheWholeBudgetTakeTurnsAndEndNoWatch() throws Exception {
+    int keys = ProxiedMember.BUDGET_BYTES / 500_000;
+    for (int i = 0; i < keys; i++) {
+      proxy.put("k" + i, 490_000);
+    }
+    List<Call<WatchRequest, WatchResponse>> clients = new ArrayList<>();
+    for (String end : List.of("l", "m", "n")) {
+      Call<WatchRequest, WatchResponse> client = watch("unrelated", 0);
+      WatchRequest.Builder range = create("k", 0).toBuilder();
+      range.getCreateRequestBuilder().setRangeEnd(ByteString.copyFromUtf8(end)).setPrevKv(true);
+      assertThat(client.send(range.build()).next()).matches(WatchResponse::getCreated);
+      client.readAll();
+      clients.add(client);
+    }
+
+    proxy.member().client().keys().delete(KeyRange.prefix("k"));
+
+    for (Call<WatchRequest, WatchResponse> client : clients) {
+      assertThat(client.next().getEventsList().stream().map(event -> event.getPrevKv().getValue().size()))
+          .hasSize(keys)
+          .containsOnly(490_000);
+    }
+    long next = proxy.put("unrelated", 1);
+    for (Call<WatchRequest, WatchResponse> client : clients) {
+      assertEvents(client, next, next);
+    }
   }
 
   @Test
