@@ -111,13 +111,13 @@ public final class SpillFile {
     return isBusy && clock.nanos() - busySinceNanos >= stallNanos;
   }
 
-  private void closeIfUnused() {
+  /// Gives the space after so many blocks back to the file system, unless it is in use again.
+  private void shrinkTo(int blocks) {
+    long kept;
     synchronized (usedBlocks) {
-      if (!usedBlocks.isEmpty()) {
-        return;
-      }
+      kept = Math.max(blocks, usedBlocks.length());
     }
-    file.close();
+    file.truncate(kept * BLOCK_BYTES);
   }
 
   @FunctionalInterface
@@ -235,11 +235,14 @@ public final class SpillFile {
     public void close() {
       holdings.add(client, (long) -blockCount * BLOCK_BYTES);
       synchronized (usedBlocks) {
+        int lengthBefore = usedBlocks.length();
         for (; blockCount > 0; blockCount--) {
           usedBlocks.clear(blocks[blockCount - 1]);
         }
-        if (usedBlocks.isEmpty()) {
-          worker.execute(SpillFile.this::closeIfUnused);
+        if (usedBlocks.length() < lengthBefore) {
+          // Measured now, because another entry may ask for a read, and close, before the task runs.
+          int length = usedBlocks.length();
+          worker.execute(() -> shrinkTo(length));
         }
       }
     }

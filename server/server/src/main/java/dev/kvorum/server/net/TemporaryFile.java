@@ -102,8 +102,21 @@ final class TemporaryFile {
     }
   }
 
-  /// Frees the space. The next write opens a new file.
-  void close() {
+  /// Frees the space after `size`. At 0, the next write opens a new file.
+  void truncate(long size) {
+    if (size == 0) {
+      close();
+    } else if (channel != null) {
+      try {
+        channel.truncate(size);
+        checkedBytes = Math.min(checkedBytes, size);
+      } catch (IOException e) {
+        failed(e);
+      }
+    }
+  }
+
+  private void close() {
     hasLoggedFailure &= checkedBytes == 0;
     checkedBytes = 0;
     sizeMax = HEAPS * heapBytes;
