@@ -59,13 +59,19 @@ public final class ChunkedResponse implements AutoCloseable {
 
     /// The newest view that has the revision.
     KvView view() {
-      if (newest != null) {
-        KvView next = newest.get();
-        boolean isUsable = scan.isKnownTo(next);
-        (isUsable ? view : next).close();
-        view = isUsable ? next : view;
-      }
+      moveToNewestView();
       return view;
+    }
+
+    boolean moveToNewestView() {
+      if (newest == null) {
+        return false;
+      }
+      KvView next = newest.get();
+      boolean isUsable = scan.isKnownTo(next);
+      (isUsable ? view : next).close();
+      view = isUsable ? next : view;
+      return isUsable;
     }
   }
 
@@ -169,6 +175,20 @@ public final class ChunkedResponse implements AutoCloseable {
   /// Once measured.
   public long size() {
     return size;
+  }
+
+  /// The memory that the response keeps until its end. Once measured.
+  public long heldBytes() {
+    long encoded = parts.stream().mapToLong(part -> part.fields().size()).sum();
+    // The skeleton of a write has the same records again.
+    return 2 * encoded + sources.values().stream().mapToLong(source -> source.scan.heldBytes()).sum();
+  }
+
+  /// Lets the database reuse the pages that only this response still needs.
+  ///
+  /// @return false if the response needs an old view: it belongs to a write, or its revision is compacted
+  public boolean moveToNewestView() {
+    return sources.values().stream().allMatch(Source::moveToNewestView);
   }
 
   public boolean hasNext() {

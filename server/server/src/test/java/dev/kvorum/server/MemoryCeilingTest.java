@@ -216,14 +216,21 @@ class MemoryCeilingTest {
   }
 
   @Test
-  void aClientThatDoesNotReadIsGivenUp() throws Exception {
+  void aClientThatDoesNotReadIsGivenUpOnlyIfItsRevisionIsCompacted() throws Exception {
     stop();
     start("hasty", TimeUnit.MILLISECONDS.toNanos(50));
-    UnreadRange reader = new UnreadRange(channel(), everything().build()).awaitBegin();
-    awaitNoneRunning();
-    assertThatThrownBy(reader::read) // gRPC tells of the end behind what has come before
+    KVGrpc.KVBlockingStub kv = kv();
+    long revision = write(kv, 1).getHeader().getRevision();
+    UnreadRange current = new UnreadRange(channel(), everything().build()).awaitBegin();
+    UnreadRange old = new UnreadRange(channel(), everything().setRevision(revision - 1).build()).awaitBegin();
+
+    kv.compact(CompactionRequest.newBuilder().setRevision(revision).build());
+
+    Await.equal(1, () -> server.member().kv().largeReadsRunning());
+    assertThatThrownBy(old::read) // gRPC tells of the end behind what has come before
         .hasCauseInstanceOf(StatusRuntimeException.class)
         .hasMessageContaining("CANCELLED");
+    assertIsEverything(current.read());
   }
 
   private void awaitNoneRunning() throws Exception {

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.KVGrpc;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
+import dev.kvorum.api.etcdserverpb.TxnRequest;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.member.request.MemoryBudget;
@@ -138,6 +139,35 @@ class SlowReadersTest {
       assertHasValues(each.read(), 1);
     }
     assertThat(memory.actions(Protection.SPILL)).isPositive();
+    assertThat(memory.closedConnections()).isZero();
+  }
+
+  /// Sorting each list takes a third of the budget.
+  @Test
+  void unreadSortedListsDelayNoOtherList() throws Exception {
+    int keys = 32_000;
+    KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel());
+    for (int first = 0; first < keys; first += 128) {
+      TxnRequest.Builder txn = TxnRequest.newBuilder();
+      for (int i = first; i < first + 128; i++) {
+        ByteString key = ByteString.copyFromUtf8("s" + i);
+        txn.addSuccessBuilder().getRequestPutBuilder().setKey(key).setValue(ByteString.copyFrom(new byte[200]));
+      }
+      kv.txn(txn.build());
+    }
+    RangeRequest sorted =
+        RangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("s"))
+            .setRangeEnd(ByteString.copyFromUtf8("t"))
+            .setSortTarget(RangeRequest.SortTarget.MOD)
+            .setSortOrder(RangeRequest.SortOrder.DESCEND)
+            .build();
+    List<UnreadRange> slow = beginUnread(6, sorted);
+
+    assertHasValues(readAtOnce(GET), 1);
+    RangeResponse fast = readAtOnce(sorted);
+    assertThat(fast.getKvsCount()).isEqualTo(keys);
+    assertThat(slow.getFirst().read().equals(fast)).isTrue();
     assertThat(memory.closedConnections()).isZero();
   }
 

@@ -10,20 +10,46 @@ import org.jspecify.annotations.Nullable;
 final class ChunkMemory {
   private final AnswerMemory answers;
   private final Caller caller;
-  private final boolean isPrepaid;
 
+  /// Whether the response holds room for a chunk throughout. It must not wait for more, because others may wait for the
+  /// room that it holds.
+  private boolean isPrepaid;
+  /// Refunds what the response holds besides its chunks.
+  private Runnable refund;
   /// Whether the last chunk was dropped. It is read again with the same size.
   private boolean wasDropped;
   private int chunkBytes;
   private volatile boolean isWaiting;
   private volatile @Nullable EtcdException refusal;
 
-  /// @param isPrepaid whether the response holds room for a chunk throughout. It must not wait for more, because others
-  ///     may wait for the room that it holds
-  ChunkMemory(AnswerMemory answers, Caller caller, boolean isPrepaid) {
+  /// Takes over what the caller has been charged for the response, such as the room to sort a range.
+  ChunkMemory(AnswerMemory answers, Caller caller) {
     this.answers = answers;
     this.caller = caller;
-    this.isPrepaid = isPrepaid;
+    this.isPrepaid = caller.lifetime().answerBytes() > 0;
+    this.refund = caller.lifetime().detachAnswer();
+  }
+
+  /// Gives the prepaid room to the responses that wait for it, if `heldBytes` can count as the client's connection.
+  void keepOnly(long heldBytes) {
+    Runnable kept = isPrepaid ? answers.tryCountAsConnection(heldBytes) : null;
+    if (kept != null) {
+      refund.run();
+      refund = kept;
+      isPrepaid = false;
+    }
+  }
+
+  boolean isPrepaid() {
+    return isPrepaid;
+  }
+
+  void countAbandoned() {
+    answers.countAbandoned();
+  }
+
+  void close() {
+    refund.run();
   }
 
   /// How large the next chunk should be.

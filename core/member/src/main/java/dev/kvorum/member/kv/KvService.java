@@ -127,7 +127,7 @@ public final class KvService {
     int bytesMax = config.requests().bytesMax();
     Supplier<KvView> seen = () -> reader.judged(request, caller);
     PacedAnswer.Workers steps = workers.forSteps(caller);
-    ChunkMemory chunks = new ChunkMemory(answers, caller, false);
+    ChunkMemory chunks = new ChunkMemory(answers, caller);
     Runnable serve =
         new RangeStreamer(request, seen, headers, bytesMax, world.failpoints(), steps, times, chunks, reply)::start;
     if (request.serializable()) {

@@ -11,9 +11,16 @@ import dev.kvorum.state.ChunkedResponse;
 import java.io.IOException;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Sends a [ChunkedResponse] on the workers, at the pace of the client.
+///
+/// A client may stall for any time, unless its response holds what others need: an old view, which keeps pages of the
+/// database from being reused, or room for which other responses wait.
 final class LargeAnswer {
+  private static final Logger LOG = LoggerFactory.getLogger(LargeAnswer.class);
+
   /// The maximum message size of Go's gRPC, less the framing.
   private static final int MESSAGE_BYTES_MAX = Integer.MAX_VALUE - 16;
 
@@ -50,6 +57,8 @@ final class LargeAnswer {
         end();
       } else if (chunks.mayRead() && stream.isReady()) {
         deliver(stream);
+      } else if (stream.isStalled() && (chunks.isPrepaid() || !response.moveToNewestView())) {
+        giveUp();
       }
     } catch (EtcdException refusal) {
       fail(refusal);
@@ -72,6 +81,7 @@ final class LargeAnswer {
           GrpcCode.RESOURCE_EXHAUSTED,
           "grpc: trying to send message larger than max (" + response.size() + " vs. " + Integer.MAX_VALUE + ")");
     }
+    chunks.keepOnly(response.heldBytes());
     StreamReply<Encoded> begun = reply.inPieces((int) response.size());
     stream = begun;
     begun.onReady(pace::proceed);
@@ -89,6 +99,14 @@ final class LargeAnswer {
     }
   }
 
+  private void giveUp() {
+    LOG.atWarn()
+        .addKeyValue("response-size", response.size())
+        .log("gave up on a client that does not read the response it asked for");
+    chunks.countAbandoned();
+    fail(EtcdException.of(GrpcCode.DEADLINE_EXCEEDED, "the client does not read its response"));
+  }
+
   private void fail(EtcdException why) {
     StreamReply<Encoded> out = stream;
     if (out == null) {
@@ -102,6 +120,7 @@ final class LargeAnswer {
   private void end() {
     pace.end();
     response.close();
+    chunks.close();
     ended.run();
   }
 }

@@ -22,18 +22,11 @@ final class LargeAnswers {
     this.answers = answers;
   }
 
-  /// What the caller has been charged for the response, such as the order of a sorted range, stays until its end.
-  ///
   /// @param statusOf gives the client's error for a failure
   void send(ChunkedResponse response, Caller caller, Reply<Encoded> reply, UnaryOperator<EtcdException> statusOf) {
-    ChunkMemory chunks = new ChunkMemory(answers, caller, caller.lifetime().answerBytes() > 0);
-    Runnable refund = caller.lifetime().detachAnswer();
+    ChunkMemory chunks = new ChunkMemory(answers, caller);
     running.add(chunks);
-    Runnable ended =
-        () -> {
-          refund.run();
-          running.remove(chunks);
-        };
+    Runnable ended = () -> running.remove(chunks);
     new LargeAnswer(response, chunks, workers.forSteps(caller), reply, statusOf, ended).start();
   }
 

@@ -10,6 +10,7 @@ import dev.kvorum.member.request.MemoryPlan.Part;
 import dev.kvorum.member.request.Protection;
 import dev.kvorum.member.request.WaitingTask;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Charges a response, or one chunk of a large response. If there is no room, its request waits. Any thread.
 ///
@@ -77,6 +78,23 @@ public final class AnswerMemory {
   /// cause no pressure.
   public int chunkBytes() {
     return Math.clamp((memory.limitBytes() / 4 - memory.usedBytes()) / 32, CHUNK_BYTES_MIN, CHUNK_BYTES_MAX);
+  }
+
+  /// Counts what a response keeps for its client as memory of connections, for which no other response waits. Such
+  /// responses leave half of that memory free.
+  ///
+  /// @return refunds it; null if there is no room
+  public @Nullable Runnable tryCountAsConnection(long bytes) {
+    if (memory.connectionBytes() + bytes > memory.plan().connectionBytesMax() / 2) {
+      return null;
+    }
+    memory.countConnection(bytes);
+    return () -> memory.countConnection(-bytes);
+  }
+
+  /// Counts a response that was ended because its client has stalled.
+  public void countAbandoned() {
+    memory.count(Protection.DISCONNECT);
   }
 
   private void await(Caller caller, long bytes, WaitingTask read) {

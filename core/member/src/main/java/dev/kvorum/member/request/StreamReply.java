@@ -13,7 +13,12 @@ public interface StreamReply<T> {
   /// True once the peer has gone; nothing more will be delivered.
   boolean isCancelled();
 
-  /// Sets what to call whenever the stream turns ready, and when it is cancelled. Called on the connection's loop.
+  /// True while the peer has read nothing for a long time. The producer should then hold nothing that others need.
+  default boolean isStalled() {
+    return false;
+  }
+
+  /// Sets what to call, on the connection's loop, whenever the stream turns ready, stays stalled, or is cancelled.
   void onReady(Runnable callback);
 
   void complete();

@@ -49,6 +49,11 @@ public record DamageGuard(Damage damage) {
     }
 
     @Override
+    public boolean isStalled() {
+      return reply.isStalled();
+    }
+
+    @Override
     public void onReady(Runnable callback) {
       reply.onReady(callback);
     }

@@ -80,7 +80,7 @@ class LargeAnswerTest {
       try (KvView view = live.member.view()) {
         var begun = KvReader.beginRange(view, Request.Range.of(Bytes.utf8("a"), Bytes.utf8("z")));
         ChunkedResponse response = new ChunkedResponse(begun, new ResponseCodec.Responder(1, 2, 3), null);
-        ChunkMemory chunks = new ChunkMemory(new AnswerMemory(live.member.fairness()), Caller.LOCAL, false);
+        ChunkMemory chunks = new ChunkMemory(new AnswerMemory(live.member.fairness()), Caller.LOCAL);
         new LargeAnswer(response, chunks, workers, new Client(), why -> Reply.APPLIED, () -> ends++).start();
       }
     }

@@ -58,6 +58,11 @@ final class RankedScan implements RecordScan {
   }
 
   @Override
+  public long heldBytes() {
+    return (long) matches.mains().length * (Long.BYTES + Integer.BYTES) + (long) lengths.length * Integer.BYTES;
+  }
+
+  @Override
   public long count() {
     return count;
   }

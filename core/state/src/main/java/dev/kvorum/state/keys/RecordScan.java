@@ -31,6 +31,11 @@ public sealed interface RecordScan permits KeyScan, RankedScan {
   /// What the records take as fields of a message, each with a tag of one byte and its length. Once measured.
   long bytes();
 
+  /// The memory that grows with the number of keys. Once measured.
+  default long heldBytes() {
+    return 0;
+  }
+
   /// Keys in the interval, whatever limit and filters leave of them. Once measured.
   long count();
 

@@ -4,19 +4,13 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.member.request.StreamReply;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// The response of a unary call, sent in chunks as fast as the client reads. A client that stops reading is given up,
-/// because its response keeps pages of the database from being reused.
+/// The response of a unary call, sent in chunks as fast as the client reads.
 ///
 /// The methods of [StreamReply] are called by the producer, and all others on the call's loop.
 final class ChunkedReply implements StreamReply<Encoded> {
-  private static final Logger LOG = LoggerFactory.getLogger(ChunkedReply.class);
-
   private final UnaryCall<?> owner;
   private final Call call;
   private final int size;
@@ -26,6 +20,7 @@ final class ChunkedReply implements StreamReply<Encoded> {
   private volatile Runnable onReady = () -> {};
   private volatile boolean finished;
   private volatile boolean hasStarted;
+  private volatile boolean isStalled;
   /// Null until the final chunk. An earlier one is not kept, because its charge ends when it is sent or spilled.
   private @Nullable Encoded lastChunk;
   private long sentBytes;
@@ -34,7 +29,7 @@ final class ChunkedReply implements StreamReply<Encoded> {
     this.owner = owner;
     this.call = owner.call;
     this.size = size;
-    this.stalls = new StallTimer(call, owner.services.stallNanos(), this::giveUp);
+    this.stalls = new StallTimer(call, owner.services.stallNanos(), this::stalled);
   }
 
   @Override
@@ -55,6 +50,7 @@ final class ChunkedReply implements StreamReply<Encoded> {
     }
     sentBytes += chunk.size();
     lastChunk = sentBytes == size ? chunk : null;
+    isStalled = false;
     stalls.progress();
     call.sendChunk(chunk);
     queued.decrementAndGet(); // only now does the call know whether it is still ready
@@ -64,6 +60,7 @@ final class ChunkedReply implements StreamReply<Encoded> {
   }
 
   void ready() {
+    isStalled = false;
     stalls.progress();
     onReady.run();
   }
@@ -109,12 +106,14 @@ final class ChunkedReply implements StreamReply<Encoded> {
     call.loop().dispatch(() -> fail(why.code(), why.text()));
   }
 
-  private void giveUp() {
-    LOG.atWarn()
-        .addKeyValue("response-size", size)
-        .addKeyValue("waited", Duration.ofNanos(owner.services.stallNanos()))
-        .log("gave up on a client that does not read the response it asked for");
-    fail(GrpcCode.DEADLINE_EXCEEDED, "the client does not read its response");
+  private void stalled() {
+    isStalled = true;
+    onReady.run();
+  }
+
+  @Override
+  public boolean isStalled() {
+    return isStalled;
   }
 
   private void fail(GrpcCode code, String text) {

@@ -19,8 +19,8 @@ final class ServerStreamCall<Q> extends SingleRequestCall<Q> implements StreamRe
 
   private final Rpc.StreamHandler<Q> handler;
   private final StallTimer stalls;
-  /// With two responses queued, the call's loop need not wait for the producer. But a range is charged for only one.
-  private final int queuedMax;
+  /// A range is charged for one response, and holds no view between two. So its client may take any time.
+  private final boolean isRange;
   /// Responses that wait for the call's loop.
   private final AtomicInteger queued = new AtomicInteger();
   private volatile Runnable onReady = () -> {};
@@ -31,7 +31,7 @@ final class ServerStreamCall<Q> extends SingleRequestCall<Q> implements StreamRe
   ServerStreamCall(Call call, Endpoint<Q> endpoint, Rpc.StreamHandler<Q> handler) {
     super(call, endpoint);
     this.handler = handler;
-    this.queuedMax = endpoint.method().name().equals("RangeStream") ? 1 : 2;
+    this.isRange = endpoint.method().name().equals("RangeStream");
     this.stalls = new StallTimer(call, services.stallNanos(), this::stalled);
   }
 
@@ -77,7 +77,7 @@ final class ServerStreamCall<Q> extends SingleRequestCall<Q> implements StreamRe
   }
 
   private void stalled() {
-    if (extraPeriods-- > 0) {
+    if (isRange || extraPeriods-- > 0) {
       return;
     }
     LOG.atWarn()
@@ -90,7 +90,8 @@ final class ServerStreamCall<Q> extends SingleRequestCall<Q> implements StreamRe
 
   @Override
   public boolean isReady() {
-    return !released && queued.get() < queuedMax && call.isReady();
+    // With two responses queued, the call's loop need not wait for the producer.
+    return !released && queued.get() < (isRange ? 1 : 2) && call.isReady();
   }
 
   @Override

@@ -12,8 +12,9 @@ public record HttpDeadlines(boolean keepsIdle, long headNanos, long silenceNanos
   /// etcd's timeout for request headers, and for a silent peer.
   private static final long HEAD_NANOS = TimeUnit.MINUTES.toNanos(5);
 
+  /// As in etcd, a client may read at any pace. Only a shortage of memory closes its connection.
   public static final HttpDeadlines OF_CLIENTS =
-      new HttpDeadlines(true, HEAD_NANOS, TimeUnit.MINUTES.toNanos(1), TimeUnit.SECONDS.toNanos(30));
+      new HttpDeadlines(true, HEAD_NANOS, TimeUnit.MINUTES.toNanos(1), Long.MAX_VALUE);
 
   /// See etcd's `--raft-read-timeout` and `--raft-write-timeout`.
   public static HttpDeadlines ofPeers(long readNanos, long writeNanos) {

@@ -161,7 +161,7 @@ final class PacedWrites extends ChannelOutboundHandlerAdapter implements MemoryH
       }
       spilled(call, 0);
     }
-    hasWaitedSinceLastSpill = !waiting.isEmpty();
+    hasWaitedSinceLastSpill = !waiting.isEmpty() || passedBytes > 0;
   }
 
   private void spilled(CallAccount call, int bytes) {

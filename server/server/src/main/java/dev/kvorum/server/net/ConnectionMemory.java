@@ -37,7 +37,7 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
 
   /// What a connection holds at one moment.
   ///
-  /// @param waitingBytes see [MemoryHolder#waitingBytes]
+  /// @param waitingBytes see [MemoryHolder#waitingBytes]. What is on its way into the socket holds none of the budget
   /// @param stalledNanos the time without progress, as far as it has been observed
   record Holding(ConnectionMemory connection, long bufferedBytes, long waitingBytes, long stalledNanos) {}
 
@@ -138,9 +138,10 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
 
   Holding observe(long nowNanos) {
     measure();
-    long waitingBytes = unsentBytes();
+    long unsentBytes = unsentBytes();
+    long waitingBytes = unsentBytes;
     ChannelOutboundBuffer output = channel.unsafe().outboundBuffer();
-    long movedBytes = passedBytes - waitingBytes + (output == null ? 0 : output.currentProgress());
+    long movedBytes = passedBytes - unsentBytes + (output == null ? 0 : output.currentProgress());
     for (MemoryHolder holder : holders) {
       waitingBytes += holder.waitingBytes();
     }
@@ -149,7 +150,7 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
       progressBytes = movedBytes;
     }
     isWaiting = waitingBytes > 0;
-    return new Holding(this, bufferedBytes, waitingBytes, nowNanos - progressNanos);
+    return new Holding(this, bufferedBytes, waitingBytes - unsentBytes, nowNanos - progressNanos);
   }
 
   /// Closes the connection, which frees its output.

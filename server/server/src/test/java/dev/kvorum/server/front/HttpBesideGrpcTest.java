@@ -102,20 +102,18 @@ class HttpBesideGrpcTest {
   }
 
   @Test
-  void aResponseWaitsForItsReaderButNotForever() {
+  void aResponseWaitsForItsReaderForAnyTime() {
     HttpStream response = recorded(client.http(1, "GET", true)).begin(HttpAnswer.empty(200));
     client.windowUpdate(0, 1 << 20);
     response.write(Unpooled.wrappedBuffer(new byte[200_000]));
     assertThat(response.isWritable()).isFalse();
     response.whenWritable(() -> events.add("writable"));
     client.read();
-    client.advance(Duration.ofSeconds(30));
+    client.advance(Duration.ofHours(1));
     client.windowUpdate(1, 100_000);
-    client.advance(Duration.ofSeconds(30));
+    client.advance(Duration.ofHours(1));
+    assertThat(client.read()).isNotEmpty().allMatch(frame -> frame.startsWith("1 DATA"));
     assertThat(events).containsExactly("writable");
-    client.advance(Duration.ofSeconds(30));
-    assertThat(client.read()).endsWith("1 RESET CANCEL");
-    assertThat(events).endsWith("closed", "over");
   }
 
   @Test

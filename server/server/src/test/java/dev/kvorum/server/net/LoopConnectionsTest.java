@@ -128,6 +128,17 @@ class LoopConnectionsTest {
   }
 
   @Test
+  void aPausedClientWhoseOutputIsSpilledIsNotClosedForThePartAtItsSocket() {
+    Client paused = new Client(0);
+    paused.channel.write(Unpooled.wrappedBuffer(new byte[64 * 1024]));
+
+    memory.countWaiter(1);
+    IntStream.range(0, 20).forEach(_ -> check());
+
+    assertThat(open(paused)).containsExactly(true);
+  }
+
+  @Test
   void aShortageOfTheBudgetClosesNoMoreThanFreesAQuarterOfIt() {
     List<Client> clients = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
