@@ -3,8 +3,12 @@ package dev.kvorum.node.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.Encoded;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
 import dev.kvorum.member.request.StreamReply;
 import dev.kvorum.member.rpc.Rpc;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -80,12 +84,18 @@ class UnaryCallTest {
   }
 
   @Test
-  void aClientThatStopsReadingChunksIsGivenUp() {
+  void theProducerDecidesWhetherAStalledClientIsGivenUp() {
     StreamReply<Encoded> chunks = waiting().inPieces(8);
     call.ready = false;
     chunks.next(CHUNK);
+    List<Boolean> stalls = new ArrayList<>();
+    chunks.onReady(() -> stalls.add(chunks.isStalled()));
     call.fireTimers();
     call.fireTimers();
+    assertThat(stalls).isNotEmpty().containsOnly(true);
+    assertThat(chunks.isCancelled()).isFalse();
+
+    chunks.refuse(EtcdException.of(GrpcCode.DEADLINE_EXCEEDED, "given up"));
     assertThat(call.events).containsExactly("start 8", "chunk 4", "abort DEADLINE_EXCEEDED");
     assertThat(chunks.isCancelled()).isTrue();
   }

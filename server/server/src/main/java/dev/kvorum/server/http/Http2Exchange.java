@@ -64,7 +64,7 @@ final class Http2Exchange implements HttpExchange, StreamListener {
     this.bodyTimeout = new IdleTimeout(channel.eventLoop(), deadlines.silenceNanos(), this::stopWaitingForBody);
     this.body = new RequestBody(this::wantPiece, bodyTimeout);
     boolean headOnly = request.method().equals(HttpMethod.HEAD);
-    this.response = new Http2Response(stream, channel.eventLoop(), headOnly, deadlines, this::discardBody);
+    this.response = new Http2Response(stream, channel.eventLoop(), headOnly, this::discardBody);
   }
 
   void start(HttpHandler handler) {

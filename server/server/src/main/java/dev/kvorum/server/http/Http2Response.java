@@ -3,7 +3,6 @@ package dev.kvorum.server.http;
 import dev.kvorum.api.Encoded;
 import dev.kvorum.server.http2.HeaderBlock;
 import dev.kvorum.server.http2.Http2Stream;
-import dev.kvorum.server.net.IdleTimeout;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.DateFormatter;
@@ -16,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a plain HTTP response to an HTTP/2 stream, and resets the stream if the client stops reading.
+/// Writes a plain HTTP response to an HTTP/2 stream.
 final class Http2Response implements HttpStream {
   /// HTTP/2 forbids these.
   private static final Set<String> CONNECTION_HEADERS = Set.of("connection", "keep-alive", "transfer-encoding");
@@ -24,19 +23,16 @@ final class Http2Response implements HttpStream {
   private final Http2Stream stream;
   private final EventExecutor loop;
   private final boolean headOnly;
-  private final IdleTimeout stallTimeout;
   private final Runnable onEnd;
   private final Map<String, String> headers = new LinkedHashMap<>();
   private boolean begun;
-  private long sentBytesAtLastCheck;
   private @Nullable Runnable whenWritable;
 
   /// @param onEnd runs when the handler has written the whole response
-  Http2Response(Http2Stream stream, EventExecutor loop, boolean headOnly, HttpDeadlines deadlines, Runnable onEnd) {
+  Http2Response(Http2Stream stream, EventExecutor loop, boolean headOnly, Runnable onEnd) {
     this.stream = stream;
     this.loop = loop;
     this.headOnly = headOnly;
-    this.stallTimeout = new IdleTimeout(loop, deadlines.stallNanos(), this::checkProgress);
     this.onEnd = onEnd;
   }
 
@@ -79,25 +75,6 @@ final class Http2Response implements HttpStream {
   private void send(byte[] bytes) {
     if (!headOnly) {
       stream.sendData(Encoded.wrap(bytes));
-    }
-    if (stream.hasWaitingData() && !stallTimeout.isWaiting()) {
-      awaitProgress();
-    }
-  }
-
-  private void awaitProgress() {
-    sentBytesAtLastCheck = stream.sentBytes();
-    stallTimeout.begin();
-  }
-
-  private void checkProgress() {
-    if (!stream.hasWaitingData()) {
-      return;
-    }
-    if (stream.sentBytes() == sentBytesAtLastCheck) {
-      stream.reset(Http2Error.CANCEL);
-    } else {
-      awaitProgress();
     }
   }
 
@@ -142,7 +119,6 @@ final class Http2Response implements HttpStream {
   }
 
   void onClosed() {
-    stallTimeout.stop();
     whenWritable = null;
   }
 }

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 /// @param keepsIdle whether a connection may wait for its next request without a limit
 /// @param headNanos for a request's headers: from their first byte if `keepsIdle`, otherwise from the previous answer
 /// @param silenceNanos for the next piece of a request's body
-/// @param stallNanos for a client to read any part of its response
+/// @param stallNanos for a peer to read any part of its response over HTTP/1.1
 public record HttpDeadlines(boolean keepsIdle, long headNanos, long silenceNanos, long stallNanos) {
   /// etcd's timeout for request headers, and for a silent peer.
   private static final long HEAD_NANOS = TimeUnit.MINUTES.toNanos(5);

@@ -57,16 +57,6 @@ public final class Http2Stream {
     return output.isWritable();
   }
 
-  /// Whether any data waits for the client to read or to open its window.
-  public boolean hasWaitingData() {
-    return output.hasWaitingData();
-  }
-
-  /// The bytes of data that no longer wait.
-  public long sentBytes() {
-    return output.sentBytes();
-  }
-
   /// Whether the whole response has been passed to the connection.
   public boolean isResponseComplete() {
     return output.isComplete();

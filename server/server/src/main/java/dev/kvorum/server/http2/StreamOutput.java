@@ -52,17 +52,9 @@ final class StreamOutput {
     return complete;
   }
 
-  long sentBytes() {
-    return sentBytes;
-  }
-
   /// Without what has been spilled.
   long heldBytes() {
     return queue == null ? 0 : queue.heldBytes();
-  }
-
-  boolean hasWaitingData() {
-    return queue != null;
   }
 
   void sendHeaders(HeaderBlock headers) {
