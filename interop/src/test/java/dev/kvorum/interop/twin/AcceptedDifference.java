@@ -27,6 +27,15 @@ enum AcceptedDifference {
           && (scenario.fault() == Fault.CUT || scenario.fault().restarts())
           && finding.detail().matches("[^,]*context deadline exceeded, on etcd \\[[^,]*etcdserver: request timed out]");
     }
+  },
+  STOP_ENDS_WATCHES_WITH_A_STATUS("Clients resume a watch after `Unavailable`.") {
+    @Override
+    boolean covers(Scenario scenario, Finding finding) {
+      return finding.activity().kind() == Kind.WATCH
+          && finding.harm() == Harm.ERROR
+          && scenario.fault() == Fault.STOP
+          && finding.detail().matches("UNAVAILABLE etcdserver: server stopped, on etcd \\[INTERNAL [^,]*]");
+    }
   };
 
   final String reason;

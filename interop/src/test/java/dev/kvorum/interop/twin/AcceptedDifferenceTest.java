@@ -59,19 +59,35 @@ class AcceptedDifferenceTest {
     assertThat(acceptsDeadline(Fault.NONE, "Unavailable etcdserver: request timed out")).isFalse();
   }
 
+  private static Scenario firstWith(Fault fault) {
+    return IntStream.iterate(0, number -> number + 1)
+        .mapToObj(number -> Scenarios.draw(1, number))
+        .filter(each -> each.fault() == fault)
+        .findFirst()
+        .orElseThrow();
+  }
+
   private static boolean acceptsDeadline(Fault fault, String errorOnEtcd) {
-    Scenario scenario =
-        IntStream.iterate(0, number -> number + 1)
-            .mapToObj(number -> Scenarios.draw(1, number))
-            .filter(each -> each.fault() == fault)
-            .findFirst()
-            .orElseThrow();
     Activity put = new Activity(Library.GO, 1, Kind.PUT);
     String deadline = "DeadlineExceeded context deadline exceeded";
     Observation etcd = new Observation(null, 9, 8, Duration.ZERO, Map.of("Unavailable", errorOnEtcd));
     Observation here = new Observation(null, 9, 8, Duration.ZERO, Map.of("DeadlineExceeded", deadline));
     Finding finding = new Judge(Duration.ZERO).compare(Map.of(put, etcd), Map.of(put, here)).getFirst();
-    return AcceptedDifference.of(scenario, finding).isPresent();
+    return AcceptedDifference.of(firstWith(fault), finding).isPresent();
+  }
+
+  @Test
+  void aStopMayEndAWatchWithAStatusOnlyIfItFailsOnEtcd() {
+    Activity watch = new Activity(Library.JETCD, 1, Kind.WATCH);
+    Map<String, String> stopped = Map.of("UNAVAILABLE", "UNAVAILABLE etcdserver: server stopped");
+    Map<String, String> cut = Map.of("INTERNAL", "INTERNAL Received unexpected EOS on empty DATA frame from server");
+    for (Map<String, String> errors : List.of(Map.<String, String>of(), cut)) {
+      Observation etcd = new Observation(null, 1, 1, Duration.ZERO, errors);
+      Observation here = new Observation(null, 1, 1, Duration.ZERO, stopped);
+      Finding finding = new Judge(Duration.ZERO).compare(Map.of(watch, etcd), Map.of(watch, here)).getFirst();
+      assertThat(AcceptedDifference.of(firstWith(Fault.STOP), finding).isEmpty()).isEqualTo(errors.isEmpty());
+      assertThat(AcceptedDifference.of(firstWith(Fault.CUT), finding)).isEmpty();
+    }
   }
 
   @Test

@@ -44,6 +44,7 @@ final class FaultyCluster implements AutoCloseable {
   private final List<SlowDisk> disks = new ArrayList<>();
   private final CompletableFuture<Duration> downtime = new CompletableFuture<>();
   private volatile Duration restart = Duration.ZERO;
+  private volatile boolean hasExited;
   private @Nullable IdleLease lease;
   private volatile @Nullable CompletableFuture<Duration> leaseTime;
 
@@ -136,6 +137,11 @@ final class FaultyCluster implements AutoCloseable {
     return downtime;
   }
 
+  /// Whether a stop has not ended its members yet. etcd goes on serving its connections for a request timeout.
+  boolean isStopping() {
+    return scenario.fault() == Fault.STOP && !hasExited;
+  }
+
   /// Returns when the fault is over.
   ///
   /// @param leastDowntime keeps etcd down for as long as its twin. A slower start is then one finding, and does not
@@ -188,6 +194,7 @@ final class FaultyCluster implements AutoCloseable {
   private void restart(Consumer<ProcessHandle> signal, Duration pause, CompletableFuture<Duration> leastDowntime) {
     targets().forEach(node -> signal.accept(node.process().toHandle()));
     Await.until("the members exit", () -> targets().stream().allMatch(Node::hasEnded));
+    hasExited = true;
     long exitNanos = System.nanoTime();
     IdleLease idle = lease;
     if (idle != null) {

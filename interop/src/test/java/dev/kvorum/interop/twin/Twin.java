@@ -144,6 +144,8 @@ final class Twin implements AutoCloseable {
           CompletableFuture.runAsync(() -> inflict(leastDowntime), Thread.ofPlatform().daemon()::start);
       if (isLate) {
         run(Load.IDLE, after(Load.TICK.multipliedBy(3)));
+        // On both twins, the streams must break before their first event.
+        run(Load.IDLE, () -> !cluster.isStopping() || fault.isDone());
       }
       run(scenario.load(), fault::isDone);
       fault.join();
