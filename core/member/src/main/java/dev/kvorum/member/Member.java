@@ -105,6 +105,7 @@ public final class Member {
         new KvService(
             world, config, own.proposals, readIndex, own.quota, state::view, admission, headers, jobs.compaction(),
             own.times, own.fairness, new QuotaCheck(own.quotas, admission, readIndex::await));
+    own.viewRenewal.add(kv::renewViews);
     this.leases =
         new LeaseService(
             world, config, context.links(), own.leaderCalls, state, own.applyLoop, own.raftLoop, own.proposals,

@@ -6,6 +6,7 @@ import dev.kvorum.member.access.SimpleTokens;
 import dev.kvorum.member.apply.AppliedState;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.apply.RequestTimes;
+import dev.kvorum.member.apply.ViewRenewal;
 import dev.kvorum.member.apply.Waiter;
 import dev.kvorum.member.apply.Waiters;
 import dev.kvorum.member.auth.AuthLog;
@@ -106,6 +107,7 @@ final class Replica {
   final Versions versions;
   final KeyHasher keyHasher;
   final WatchHub watchHub;
+  final ViewRenewal viewRenewal;
   final Damage damage = new Damage();
   final PeerMethods peerMethods = new PeerMethods();
   final HealingLog healingLog;
@@ -207,6 +209,8 @@ final class Replica {
             world, state::view, state::rights, headers, context.meters().watches(), context.memory(), fairness,
             config.requests().bytesMax() + WatchHub.FRAGMENT_OVERHEAD_BYTES, config.requests().progressNanos(),
             config.batches(), damage::isFound, failure -> halt("watch loop", failure));
+    this.viewRenewal = new ViewRenewal(context.memory());
+    viewRenewal.add(watchHub::renewViews);
   }
 
   /// @param log as recovered from the WAL
@@ -473,6 +477,7 @@ final class Replica {
     @Override
     public void turnEnded(long index, long bytes) {
       jobs.turnEnded(index, bytes);
+      viewRenewal.applied(bytes);
     }
 
     @Override

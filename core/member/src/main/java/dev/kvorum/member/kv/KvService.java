@@ -108,6 +108,11 @@ public final class KvService {
     return answers;
   }
 
+  /// Moves the large ranges that wait for their clients to the newest view.
+  public void renewViews() {
+    largeAnswers.renewViews();
+  }
+
   /// Large ranges being answered in pieces; for metrics.
   public int largeReadsRunning() {
     return largeAnswers.runningCount();

@@ -49,6 +49,18 @@ final class LargeAnswer {
     pace.proceed();
   }
 
+  /// Moves to the newest view, unless a step is due, which does that itself. Any thread.
+  void renewView() {
+    pace.runIfResting(
+        () -> {
+          try {
+            response.moveToNewestView();
+          } catch (EtcdException refusal) {
+            fail(refusal);
+          }
+        });
+  }
+
   private void step() {
     try {
       if (stream == null) {

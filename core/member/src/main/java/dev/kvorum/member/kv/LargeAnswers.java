@@ -7,7 +7,7 @@ import dev.kvorum.member.read.FairWorkers;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.state.ChunkedResponse;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 final class LargeAnswers {
   private final FairWorkers workers;
   private final AnswerMemory answers;
-  private final Set<ChunkMemory> running = ConcurrentHashMap.newKeySet();
+  private final Map<ChunkMemory, LargeAnswer> running = new ConcurrentHashMap<>();
 
   LargeAnswers(FairWorkers workers, AnswerMemory answers) {
     this.workers = workers;
@@ -25,9 +25,14 @@ final class LargeAnswers {
   /// @param statusOf gives the client's error for a failure
   void send(ChunkedResponse response, Caller caller, Reply<Encoded> reply, UnaryOperator<EtcdException> statusOf) {
     ChunkMemory chunks = new ChunkMemory(answers, caller);
-    running.add(chunks);
     Runnable ended = () -> running.remove(chunks);
-    new LargeAnswer(response, chunks, workers.forSteps(caller), reply, statusOf, ended).start();
+    LargeAnswer answer = new LargeAnswer(response, chunks, workers.forSteps(caller), reply, statusOf, ended);
+    running.put(chunks, answer);
+    answer.start();
+  }
+
+  void renewViews() {
+    running.values().forEach(LargeAnswer::renewView);
   }
 
   int runningCount() {
@@ -36,6 +41,6 @@ final class LargeAnswers {
 
   /// Those whose next chunk waits for memory.
   int waitingCount() {
-    return (int) running.stream().filter(ChunkMemory::isWaiting).count();
+    return (int) running.keySet().stream().filter(ChunkMemory::isWaiting).count();
   }
 }

@@ -53,11 +53,18 @@ public final class PacedAnswer {
     if (!phase.compareAndSet(Phase.RESTING, Phase.STEPPING)) {
       return; // the running step checks again
     }
-    workers.run(this::stepNow, refused);
+    workers.run(() -> runAndRest(step), refused);
   }
 
-  private void stepNow() {
-    step.run();
+  /// Runs a short `task` on this thread in place of a step, unless a step is under way or the response has ended.
+  public void runIfResting(Runnable task) {
+    if (phase.compareAndSet(Phase.RESTING, Phase.STEPPING)) {
+      runAndRest(task);
+    }
+  }
+
+  private void runAndRest(Runnable task) {
+    task.run();
     if (phase.compareAndSet(Phase.STEPPING, Phase.RESTING) && isDue.getAsBoolean()) {
       proceed();
     }

@@ -58,12 +58,16 @@ final class PieceReader {
       old.close();
     }
     if (renewal == null && !views.isEmpty()) {
-      renewal = context.loop().schedule(RENEWAL_NANOS, this::renewViews);
+      renewal = context.loop().schedule(RENEWAL_NANOS, this::renewOnTime);
     }
   }
 
-  private void renewViews() {
+  private void renewOnTime() {
     renewal = null;
+    renewViews();
+  }
+
+  void renewViews() {
     List.copyOf(views.keySet()).forEach(this::renewView);
   }
 

@@ -204,6 +204,13 @@ public final class WatchHub {
     toSignal.add(outbox);
   }
 
+  /// Moves the responses that wait for their clients to the newest view. Any thread.
+  public void renewViews() {
+    if (!open.isEmpty()) {
+      loop.execute(pieces::renewViews);
+    }
+  }
+
   /// See [PieceReader#readOn]. Any thread.
   void readOn(Outbox outbox) {
     loop.execute(() -> pieces.readOn(outbox));
