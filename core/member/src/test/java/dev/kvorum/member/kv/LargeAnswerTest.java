@@ -9,6 +9,7 @@ import dev.kvorum.member.LiveMember;
 import dev.kvorum.member.read.AnswerMemory;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.MemoryPlan.Part;
 import dev.kvorum.member.request.PacedAnswer;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.request.StreamReply;
@@ -17,9 +18,12 @@ import dev.kvorum.state.KvReader;
 import dev.kvorum.state.ResponseCodec;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.request.Request;
+import dev.kvorum.testing.Await;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,8 +34,12 @@ class LargeAnswerTest {
   private int ends;
 
   private final class Client implements Reply<Encoded>, StreamReply<Encoded> {
+    volatile boolean isReading = true;
+    volatile boolean hasBegun;
+
     @Override
     public StreamReply<Encoded> inPieces(int sizeBytes) {
+      hasBegun = true;
       return this;
     }
 
@@ -41,8 +49,13 @@ class LargeAnswerTest {
     }
 
     @Override
-    public boolean isReady() {
+    public boolean takesPieces(boolean areNested) {
       return true;
+    }
+
+    @Override
+    public boolean isReady() {
+      return isReading;
     }
 
     @Override
@@ -87,5 +100,39 @@ class LargeAnswerTest {
 
     assertThat(errors).containsExactly(Reply.APPLIED);
     assertThat(ends).isOne();
+  }
+
+  /// An old view keeps the values in memory that bolt had not committed.
+  @Test
+  void aResponseThatWaitsForItsClientGivesUpItsOldView(@TempDir Path directory) throws Exception {
+    MemoryBudget memory = new MemoryBudget(32 << 20);
+    try (LiveMember live = LiveMember.start(LiveMember.config(directory), memory)) {
+      String value = "v".repeat(600_000);
+      live.put("k1", value);
+      live.put("k2", value);
+      Client client = new Client();
+      client.isReading = false;
+      WeakReference<KvView> old = newestView(live);
+      live.member.kv().range(Request.Range.of(Bytes.utf8("k"), Bytes.utf8("l")), Caller.LOCAL, client);
+      Await.until("the response has begun", () -> client.hasBegun);
+
+      for (long bytes = 0; bytes < memory.share(Part.WRITES) / 2; bytes += value.length()) {
+        live.put("other", value);
+      }
+
+      Await.until("the old view is collected", () -> isCollected(old));
+      assertThat(live.member.kv().largeReadsRunning()).isOne();
+    }
+  }
+
+  private static WeakReference<KvView> newestView(LiveMember live) {
+    try (KvView view = live.member.view()) {
+      return new WeakReference<>(view);
+    }
+  }
+
+  private static boolean isCollected(WeakReference<KvView> view) {
+    System.gc();
+    return view.refersTo(null);
   }
 }
