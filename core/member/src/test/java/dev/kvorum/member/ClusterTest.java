@@ -185,8 +185,8 @@ class ClusterTest {
                   .memberRemove(
                       MemberRemoveRequest.newBuilder().setID(first.member.memberId()).build(), Caller.LOCAL, reply));
       Await.until("the other leads", late.member::isLeader);
+      late.put("k", "x"); // a member can lead before it has published the removal
       assertThat(late.member.membership().members()).hasSize(1);
-      late.put("k", "x");
       assertThat(late.all().getKvs(0).getVersion()).isEqualTo(3);
     }
   }
