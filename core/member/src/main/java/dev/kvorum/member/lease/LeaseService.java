@@ -92,8 +92,7 @@ public final class LeaseService {
     this.keeper = keeper;
     this.headers = headers;
     this.memory = memory;
-    this.renewals =
-        new RenewalQueue(world.clock(), config.requestTimeoutNanos(), applyLoop, raftLoop, links, peers, keeper);
+    this.renewals = new RenewalQueue(world.clock(), config, applyLoop, raftLoop, links, peers, keeper);
   }
 
   /// Starts to answer the calls that only Kvorum's members make.

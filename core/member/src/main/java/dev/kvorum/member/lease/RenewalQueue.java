@@ -4,6 +4,7 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Clock;
 import dev.kvorum.member.apply.ApplyLoop;
+import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.RaftLoop;
 import dev.kvorum.member.consensus.RaftStatus;
 import dev.kvorum.member.peer.PeerLinks;
@@ -25,11 +26,17 @@ import java.util.function.Supplier;
 /// A batch is closed before it is sent, so the confirmation that it waits for begins after each of its renewals has
 /// arrived. A renewal that fails is sent again until the request timeout. When the leader changes, the batches in
 /// flight are sent again at once: the old leader may never answer, and the whole stream waits behind them.
+///
+/// A leader that is cut off cannot confirm a renewal, which etcd's would answer at once. It refuses that renewal before
+/// the request timeout if the lease is short, so that the client still has time to renew at another member.
 final class RenewalQueue {
   static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /// Bounds the renewals that stay in memory after their streams have closed.
   private static final int SENT_MAX = 2 * RenewalBatch.LEASES_MAX;
+
+  /// A former leader waits at least so many election timeouts for a successor, which allows for a split vote.
+  private static final int LEADER_WAIT_ELECTIONS_MIN = 3;
 
   /// How batches reach the leader.
   private enum Route {
@@ -49,10 +56,16 @@ final class RenewalQueue {
     }
   }
 
-  private record Renewal(long id, Caller caller, Reply<Long> ttlSeconds, long deadlineNanos) {}
+  /// @param leaderDeadlineNanos replaces `deadlineNanos` while there is no leader, and is not later
+  private record Renewal(long id, Caller caller, Reply<Long> ttlSeconds, long deadlineNanos, long leaderDeadlineNanos) {
+    boolean isLate(long nowNanos, boolean hasLeader) {
+      return nowNanos - (hasLeader ? deadlineNanos : leaderDeadlineNanos) >= 0;
+    }
+  }
 
   private final Clock clock;
   private final long timeoutNanos;
+  private final long leaderWaitMinNanos;
   private final ApplyLoop applyLoop;
   private final RaftLoop raftLoop;
   private final PeerLinks links;
@@ -72,10 +85,11 @@ final class RenewalQueue {
   private boolean tickScheduled;
 
   RenewalQueue(
-      Clock clock, long timeoutNanos, ApplyLoop applyLoop, RaftLoop raftLoop, PeerLinks links,
+      Clock clock, MemberConfig config, ApplyLoop applyLoop, RaftLoop raftLoop, PeerLinks links,
       Supplier<PeerView> peers, LeaseKeeper keeper) {
     this.clock = clock;
-    this.timeoutNanos = timeoutNanos;
+    this.timeoutNanos = config.requestTimeoutNanos();
+    this.leaderWaitMinNanos = LEADER_WAIT_ELECTIONS_MIN * config.raft().electionNanos();
     this.applyLoop = applyLoop;
     this.raftLoop = raftLoop;
     this.links = links;
@@ -85,12 +99,22 @@ final class RenewalQueue {
 
   /// @param ttlSeconds takes 0 if the lease is gone
   void renew(long id, Caller caller, Reply<Long> ttlSeconds) {
-    waiting.add(new Renewal(id, caller, ttlSeconds, clock.nanos() + timeoutNanos));
+    waiting.add(startRenewal(id, caller, ttlSeconds));
     if (sent.isEmpty()) {
       send();
     } else {
       sendSoon();
     }
+  }
+
+  private Renewal startRenewal(long id, Caller caller, Reply<Long> ttlSeconds) {
+    Long remainingNanos = keeper.remainingNanos(id); // only the leader knows it
+    long leaderWaitNanos = timeoutNanos;
+    if (remainingNanos != null) {
+      leaderWaitNanos = Math.min(timeoutNanos, Math.max(leaderWaitMinNanos, remainingNanos / 2));
+    }
+    long nowNanos = clock.nanos();
+    return new Renewal(id, caller, ttlSeconds, nowNanos + timeoutNanos, nowNanos + leaderWaitNanos);
   }
 
   /// Sends after the tasks that the loop has queued, so that the renewals among them share a batch.
@@ -157,8 +181,8 @@ final class RenewalQueue {
     putFirst(failed);
     failed.clear();
     long nowNanos = clock.nanos();
-    List<Renewal> late = waiting.stream().filter(renewal -> nowNanos - renewal.deadlineNanos() >= 0).toList();
-    waiting.removeIf(renewal -> nowNanos - renewal.deadlineNanos() >= 0 || renewal.caller().hasEnded());
+    List<Renewal> late = waiting.stream().filter(renewal -> renewal.isLate(nowNanos, leader != 0)).toList();
+    waiting.removeIf(renewal -> renewal.isLate(nowNanos, leader != 0) || renewal.caller().hasEnded());
     EtcdError why = leader == 0 ? EtcdError.NO_LEADER : EtcdError.TIMEOUT;
     late.forEach(renewal -> renewal.ttlSeconds().refuse(EtcdException.of(why)));
     send();
@@ -214,7 +238,7 @@ final class RenewalQueue {
       for (int i = 0; i < renewals.size(); i++) {
         Renewal renewal = renewals.get(i);
         if (ttlSeconds.get(i) == LeaseKeeper.EXPIRED) { // the leader works, so the timeout starts again
-          failed.add(new Renewal(renewal.id(), renewal.caller(), renewal.ttlSeconds(), clock.nanos() + timeoutNanos));
+          failed.add(startRenewal(renewal.id(), renewal.caller(), renewal.ttlSeconds()));
         } else {
           renewal.ttlSeconds().validFrom(sentNanos);
           renewal.ttlSeconds().complete(ttlSeconds.get(i));

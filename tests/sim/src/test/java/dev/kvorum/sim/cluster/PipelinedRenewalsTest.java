@@ -85,6 +85,23 @@ class PipelinedRenewalsTest {
     assertThat(stream.refusal()).isNull();
   }
 
+  @Test
+  void aLeaderThatIsCutOffRefusesARenewalWhileAnotherMemberCanStillRenewTheLease() {
+    stage.ask(leader, new Request.LeaseGrant(5, 9));
+    List<Long> others = cluster.nodes().stream().filter(node -> node != leader).map(Node::id).toList();
+    cluster.network().partition(List.of(leader.id()), others);
+    KeepAliveStream shortLease = streamTo(leader);
+    KeepAliveStream longLease = streamTo(leader);
+    shortLease.renew(9);
+    longLease.renew(1);
+
+    assertThat(stage.within(4 * SECOND, () -> shortLease.refusal() != null)).isTrue();
+    streamTo(follower).renew(9);
+    awaitResponses(1, 2 * SECOND);
+    assertThat(responses).map(Response::ttlSeconds).containsExactly(5L);
+    assertThat(longLease.refusal()).as("a long lease can wait for the request timeout").isNull();
+  }
+
   /// Before 3.7.5, etcd's former leader waited for a confirmation of its leadership until the request timeout.
   @Test
   void aLeaderWhoseLogHangsForwardsRenewalsOnceAnotherIsElected() {
