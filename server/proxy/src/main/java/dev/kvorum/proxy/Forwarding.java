@@ -27,6 +27,9 @@ final class Forwarding implements CallListener {
   /// The calls that change nothing, and can have a large response.
   private static final Set<String> READS = Set.of("etcdserverpb.KV/Range", RANGE_STREAM);
 
+  /// As in etcd's proxy, the calls of these services wait for a member even if they have no deadline.
+  private static final Set<String> PATIENT_SERVICES = Set.of("etcdserverpb.KV/", "etcdserverpb.Lease/");
+
   private final GrpcCall client;
   private final CallObserver observer;
   private final Members members;
@@ -56,9 +59,9 @@ final class Forwarding implements CallListener {
 
   private UpstreamCall member() {
     if (member == null) {
-      // without a deadline, a patient call could wait for ever without an error
+      boolean isPatient = deadline != null || PATIENT_SERVICES.stream().anyMatch(client.method()::startsWith);
       UpstreamCall.Head head =
-          new UpstreamCall.Head(client.method(), RequestMetadata.of(client.headers()), deadline, deadline != null);
+          new UpstreamCall.Head(client.method(), RequestMetadata.of(client.headers()), deadline, isPatient);
       member = members.call(head, client.loop(), new FromMember());
     }
     return member;

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.ClusterGrpc;
 import dev.kvorum.api.etcdserverpb.KVGrpc;
+import dev.kvorum.api.etcdserverpb.MaintenanceGrpc;
 import dev.kvorum.api.etcdserverpb.MemberListRequest;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.api.etcdserverpb.RequestOp;
+import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.TxnRequest;
 import dev.kvorum.api.etcdserverpb.TxnResponse;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
@@ -137,10 +139,13 @@ class GrpcProxyTest {
   }
 
   @Test
-  void whereNobodyIsThereACallWithoutADeadlineIsRefused() throws Exception {
-    int gone = Ports.reserve();
-    var put = KVGrpc.newFutureStub(through("--endpoints=127.0.0.1:" + gone)).put(put("a"));
-    assertThatThrownBy(() -> put.get(20, TimeUnit.SECONDS)).hasMessageContaining("UNAVAILABLE");
+  void withoutAMemberAndADeadlineAPutWaitsAndAStatusCallIsRefusedAsByEtcdsProxy() throws Exception {
+    Channel channel = through("--endpoints=127.0.0.1:" + Ports.reserve());
+    var put = KVGrpc.newFutureStub(channel).put(put("a"));
+    var status = MaintenanceGrpc.newFutureStub(channel).status(StatusRequest.getDefaultInstance());
+
+    assertThatThrownBy(() -> status.get(20, TimeUnit.SECONDS)).hasMessageContaining("UNAVAILABLE");
+    assertThat(put).isNotDone();
   }
 
   @Test
