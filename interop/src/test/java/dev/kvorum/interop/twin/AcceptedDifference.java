@@ -3,6 +3,7 @@ package dev.kvorum.interop.twin;
 import dev.kvorum.interop.twin.Activity.Kind;
 import dev.kvorum.interop.twin.Finding.Harm;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.Optional;
 
 /// Findings that are intended. `docs/operating/differences.md` has a row with the name and the reason of each.
@@ -28,13 +29,22 @@ enum AcceptedDifference {
           && finding.detail().matches("[^,]*context deadline exceeded, on etcd \\[[^,]*etcdserver: request timed out]");
     }
   },
-  STOP_ENDS_WATCHES_WITH_A_STATUS("Clients resume a watch after `Unavailable`.") {
+  STOP_ENDS_STREAMS_WITH_A_STATUS("Clients open a stream again after `Unavailable`.") {
     @Override
     boolean covers(Scenario scenario, Finding finding) {
-      return finding.activity().kind() == Kind.WATCH
+      return (finding.activity().kind() == Kind.WATCH || renews(finding))
           && finding.harm() == Harm.ERROR
           && scenario.fault() == Fault.STOP
           && finding.detail().matches("UNAVAILABLE etcdserver: server stopped, on etcd \\[INTERNAL [^,]*]");
+    }
+  },
+  CUT_LEADER_RENEWS_NO_LEASE("The next leader would not know of that renewal.") {
+    @Override
+    boolean covers(Scenario scenario, Finding finding) {
+      return renews(finding)
+          && finding.harm() == Harm.ERROR
+          && scenario.fault() == Fault.CUT
+          && finding.detail().matches("[^,]*etcdserver: no leader, on etcd .*");
     }
   };
 
@@ -45,6 +55,10 @@ enum AcceptedDifference {
   }
 
   abstract boolean covers(Scenario scenario, Finding finding);
+
+  private static boolean renews(Finding finding) {
+    return EnumSet.of(Kind.LEASE, Kind.HELD_LOCK, Kind.AWAITED_LOCK).contains(finding.activity().kind());
+  }
 
   static Optional<AcceptedDifference> of(Scenario scenario, Finding finding) {
     return Arrays.stream(values()).filter(row -> row.covers(scenario, finding)).findFirst();

@@ -16,7 +16,9 @@ final class Recorder {
   /// The class of what a library says by itself while its member is down, and until its next attempt to connect.
   static final String NOT_CONNECTED = "NotConnected";
 
-  private static final Pattern REFUSED = Pattern.compile("Connection refused|ECONNREFUSED|BrokenCircuitError");
+  /// A balancer that has no member to forward to answers 502 or 503.
+  private static final Pattern REFUSED =
+      Pattern.compile("Connection refused|ECONNREFUSED|BrokenCircuitError|HTTP status code 50[23]");
 
   private record Timing(long sentNanos, Duration latency) {
     Timing endNow() {
