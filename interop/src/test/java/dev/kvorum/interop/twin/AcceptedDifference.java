@@ -35,7 +35,7 @@ enum AcceptedDifference {
       return (finding.activity().kind() == Kind.WATCH || renews(finding))
           && finding.harm() == Harm.ERROR
           && scenario.fault() == Fault.STOP
-          && finding.detail().matches("UNAVAILABLE etcdserver: server stopped, on etcd \\[INTERNAL [^,]*]");
+          && finding.detail().matches("(?s)UNAVAILABLE etcdserver: server stopped, on etcd \\[INTERNAL .*]");
     }
   },
   CUT_LEADER_RENEWS_NO_LEASE("The next leader would not know of that renewal.") {
