@@ -145,7 +145,7 @@ final class Members {
   /// @return cancels the call
   Runnable ask(String method, byte[] question, Answered answered, Consumer<Status> refused) {
     EventExecutor loop = loops.next();
-    ShortCall call = new ShortCall(this, method, PATIENCE_MILLIS, loop);
+    ShortCall call = new ShortCall(this, method, PATIENCE_MILLIS, false, loop);
     loop.execute(() -> ask(call, question, answered, refused));
     return () -> loop.execute(() -> call.cancel("the client has left", null));
   }

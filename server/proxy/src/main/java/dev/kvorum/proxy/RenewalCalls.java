@@ -147,15 +147,16 @@ final class RenewalCalls {
     }
 
     /// An error belongs to the first unanswered renewal. The later ones may be of other streams, and wait again.
+    /// So do all after a timeout, because a renewal waits for a member as long as its client does, as in etcd's proxy.
     @Override
     public void onClose(Status status, Metadata trailers) {
       calls.remove(this);
       unanswered.keySet().forEach(RenewalCalls.this::ended);
-      if (!unanswered.isEmpty()) {
+      if (!unanswered.isEmpty() && status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
         EtcdException refusal = refusalOf(status);
         unanswered.pollFirstEntry().getValue().forEach(waiter -> waiter.reply().refuse(refusal));
-        unanswered.forEach(this::waitAgain);
       }
+      unanswered.forEach(this::waitAgain);
       // after the streams have taken a refusal, and cancelled their other renewals
       home.execute(RenewalCalls.this::startCalls);
     }

@@ -31,7 +31,7 @@ final class SharedLeases implements ServerCallAdapter.Handler {
   SharedLeases(Members members, MemoryBudget memory, EventExecutor home) {
     this.memory = memory;
     this.home = home;
-    this.calls = new RenewalCalls(() -> new ShortCall(members, METHOD, PATIENCE_MILLIS, home), home);
+    this.calls = new RenewalCalls(() -> new ShortCall(members, METHOD, PATIENCE_MILLIS, true, home), home);
   }
 
   @Override

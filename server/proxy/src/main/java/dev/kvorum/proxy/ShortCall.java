@@ -15,13 +15,16 @@ final class ShortCall extends ClientCall<byte[], byte[]> {
   private final Members members;
   private final String method;
   private final long timeoutMillis;
+  private final boolean isPatient;
   private final EventExecutor loop;
   private @Nullable UpstreamCall call;
 
-  ShortCall(Members members, String method, long timeoutMillis, EventExecutor loop) {
+  /// @param isPatient see [UpstreamCall.Head]
+  ShortCall(Members members, String method, long timeoutMillis, boolean isPatient, EventExecutor loop) {
     this.members = members;
     this.method = method;
     this.timeoutMillis = timeoutMillis;
+    this.isPatient = isPatient;
     this.loop = loop;
   }
 
@@ -31,7 +34,7 @@ final class ShortCall extends ClientCall<byte[], byte[]> {
     Future<?> timer = loop.schedule(expire, timeoutMillis, TimeUnit.MILLISECONDS);
     call =
         members.call(
-            new UpstreamCall.Head(method, headers, Deadline.after(timeoutMillis, TimeUnit.MILLISECONDS), false),
+            new UpstreamCall.Head(method, headers, Deadline.after(timeoutMillis, TimeUnit.MILLISECONDS), isPatient),
             loop,
             new ResponseReader.Listener() {
               @Override

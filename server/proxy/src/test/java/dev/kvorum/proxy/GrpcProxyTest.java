@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.ClusterGrpc;
 import dev.kvorum.api.etcdserverpb.KVGrpc;
+import dev.kvorum.api.etcdserverpb.LeaseGrpc;
+import dev.kvorum.api.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvorum.api.etcdserverpb.MaintenanceGrpc;
 import dev.kvorum.api.etcdserverpb.MemberListRequest;
 import dev.kvorum.api.etcdserverpb.PutRequest;
@@ -51,6 +53,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -139,12 +142,17 @@ class GrpcProxyTest {
   }
 
   @Test
-  void withoutAMemberAndADeadlineAPutWaitsAndAStatusCallIsRefusedAsByEtcdsProxy() throws Exception {
+  void withoutAMemberAndADeadlineAPutAndARenewalWaitAndAStatusCallIsRefusedAsByEtcdsProxy() throws Exception {
     Channel channel = through("--endpoints=127.0.0.1:" + Ports.reserve());
     var put = KVGrpc.newFutureStub(channel).put(put("a"));
+    var renewal =
+        ClientCalls.futureUnaryCall(
+            channel.newCall(LeaseGrpc.getLeaseKeepAliveMethod(), CallOptions.DEFAULT),
+            LeaseKeepAliveRequest.newBuilder().setID(1).build());
     var status = MaintenanceGrpc.newFutureStub(channel).status(StatusRequest.getDefaultInstance());
 
     assertThatThrownBy(() -> status.get(20, TimeUnit.SECONDS)).hasMessageContaining("UNAVAILABLE");
+    assertThatThrownBy(() -> renewal.get(200, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
     assertThat(put).isNotDone();
   }
 

@@ -104,6 +104,14 @@ class RenewalCallsTest {
   }
 
   @Test
+  void aRenewalOutlastsACallThatHasFoundNoMemberInTime() {
+    renew("a", 1);
+    started.getLast().end(Status.DEADLINE_EXCEEDED);
+    started.getLast().end(Status.OK, 1);
+    assertThat(replies).containsExactly("1 renewed");
+  }
+
+  @Test
   void aCallIsCancelledWhenAllOfItsClientsHaveLeft() {
     useAllCalls();
     renew("a", 1, 2);
