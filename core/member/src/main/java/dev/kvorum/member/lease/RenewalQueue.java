@@ -27,8 +27,9 @@ import java.util.function.Supplier;
 /// arrived. A renewal that fails is sent again until the request timeout. When the leader changes, the batches in
 /// flight are sent again at once: the old leader may never answer, and the whole stream waits behind them.
 ///
-/// A leader that is cut off cannot confirm a renewal, which etcd's would answer at once. It refuses that renewal before
-/// the request timeout if the lease is short, so that the client still has time to renew at another member.
+/// A leader that is cut off cannot confirm a renewal, which etcd's would answer at once. It refuses that renewal after
+/// half of the TTL, so that the client can renew at another member within the whole TTL that the next leader gives. An
+/// earlier refusal would cost leases after a short cut, because some clients give a lease up soon after an error.
 final class RenewalQueue {
   static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -108,11 +109,9 @@ final class RenewalQueue {
   }
 
   private Renewal startRenewal(long id, Caller caller, Reply<Long> ttlSeconds) {
-    Long remainingNanos = keeper.remainingNanos(id); // only the leader knows it
-    long leaderWaitNanos = timeoutNanos;
-    if (remainingNanos != null) {
-      leaderWaitNanos = Math.min(timeoutNanos, Math.max(leaderWaitMinNanos, remainingNanos / 2));
-    }
+    long ttlNanos = TimeUnit.SECONDS.toNanos(keeper.expiry().ttlSecondsAtLeader(id));
+    long leaderWaitNanos =
+        ttlNanos == 0 ? timeoutNanos : Math.min(timeoutNanos, Math.max(leaderWaitMinNanos, ttlNanos / 2));
     long nowNanos = clock.nanos();
     return new Renewal(id, caller, ttlSeconds, nowNanos + timeoutNanos, nowNanos + leaderWaitNanos);
   }

@@ -102,6 +102,20 @@ class PipelinedRenewalsTest {
     assertThat(longLease.refusal()).as("a long lease can wait for the request timeout").isNull();
   }
 
+  @Test
+  void aRenewalLateInTheTtlOutlastsAShortCutOfItsLeader() {
+    stage.ask(leader, new Request.LeaseGrant(12, 9));
+    stage.pass(8 * SECOND);
+    cluster.isolate(leader);
+    KeepAliveStream stream = streamTo(leader);
+    stream.renew(9);
+    stage.pass(4 * SECOND);
+    cluster.network().heal();
+
+    awaitResponses(1, 2 * SECOND);
+    assertThat(stream.refusal()).isNull();
+  }
+
   /// Before 3.7.5, etcd's former leader waited for a confirmation of its leadership until the request timeout.
   @Test
   void aLeaderWhoseLogHangsForwardsRenewalsOnceAnotherIsElected() {
