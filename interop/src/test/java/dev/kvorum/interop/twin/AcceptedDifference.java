@@ -29,6 +29,15 @@ enum AcceptedDifference {
           && finding.detail().matches("[^,]*context deadline exceeded, on etcd \\[[^,]*etcdserver: request timed out]");
     }
   },
+  QUICKER_STOP_CHANGES_A_TIMEOUT("The write times out on both servers, after the same time.") {
+    @Override
+    boolean covers(Scenario scenario, Finding finding) {
+      return finding.activity().kind() == Kind.PUT
+          && scenario.fault() == Fault.STOP
+          && scenario.load() == Load.LATE
+          && finding.detail().matches(".*etcdserver: request timed out.*, on etcd \\[.*context deadline exceeded.*]");
+    }
+  },
   STOP_ENDS_STREAMS_WITH_A_STATUS("Clients open a stream again after `Unavailable`.") {
     @Override
     boolean covers(Scenario scenario, Finding finding) {
