@@ -272,6 +272,7 @@ final class UpstreamConnection extends Http2EventAdapter {
   /// One call. After its end, its methods do nothing.
   final class Stream {
     private final Receiver receiver;
+    private volatile boolean isCancelled;
     private int id;
     private ChannelFuture lastWrite = channel.newSucceededFuture();
 
@@ -279,7 +280,12 @@ final class UpstreamConnection extends Http2EventAdapter {
       this.receiver = receiver;
     }
 
+    /// A call that was cancelled while it waited for this loop is not sent. Under a flood of impatient clients, the
+    /// loop would otherwise fall further and further behind, and all other clients with it.
     private void begin(Http2Headers headers) {
+      if (isCancelled) {
+        return;
+      }
       id = state.local().incrementAndGetNextStreamId();
       if (id < 0 || id > Integer.MAX_VALUE / 2) { // early, because calls may be on their way to this connection
         closeWhenIdle();
@@ -320,6 +326,7 @@ final class UpstreamConnection extends Http2EventAdapter {
     }
 
     void cancel() {
+      isCancelled = true;
       submit(() -> end(Status.CANCELLED));
     }
 

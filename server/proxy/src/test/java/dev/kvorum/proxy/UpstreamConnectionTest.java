@@ -55,6 +55,10 @@ class UpstreamConnectionTest {
   }
 
   private UpstreamCall call() throws Exception {
+    return loop.submit(this::callOnLoop).get();
+  }
+
+  private UpstreamCall callOnLoop() {
     ResponseReader.Listener listener =
         new ResponseReader.Listener() {
           @Override
@@ -66,7 +70,7 @@ class UpstreamConnectionTest {
           }
         };
     UpstreamCall.Head head = new UpstreamCall.Head(JoinedWatches.METHOD, new Metadata(), null, false);
-    return loop.submit(() -> members.call(head, loop, listener)).get();
+    return members.call(head, loop, listener);
   }
 
   private void write(byte type, int stream, byte[] payload) throws IOException {
@@ -129,6 +133,22 @@ class UpstreamConnectionTest {
           .extracting(Status::getDescription)
           .isEqualTo("the member has reset the call: NO_ERROR");
     }
+  }
+
+  @Test
+  void aCallThatIsCancelledBeforeItsTurnIsNotSent() throws Exception {
+    allowStreams(100);
+    call();
+    nextStream();
+
+    loop.submit(() -> callOnLoop().cancel(Status.CANCELLED)).get();
+    call();
+    write(Http2FrameTypes.RST_STREAM, nextStream(), new byte[Integer.BYTES]);
+
+    assertThat(ends.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)).isEqualTo(Status.CANCELLED);
+    assertThat(ends.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS))
+        .extracting(Status::getDescription)
+        .isEqualTo("the member has reset the call: NO_ERROR");
   }
 
   @Test
