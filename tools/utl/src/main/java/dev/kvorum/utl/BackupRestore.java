@@ -33,7 +33,7 @@ final class BackupRestore {
     try (BackupSource source = BackupSource.open(disk, call.words().getFirst(), call.text("key-file"))) {
       Restore.Source state =
           db -> {
-            Catalog catalog = source.onlyCatalog(call.text("history"));
+            Catalog catalog = source.catalogFor(call.text("history"), moment);
             long revision = replay(disk, call, catalog, moment, db).revision();
             if (bump > 0) {
               checkBump(source, catalog.history(), revision, bump);
@@ -56,7 +56,7 @@ final class BackupRestore {
     try (BackupSource source = BackupSource.open(disk, call.words().getFirst(), call.text("key-file"));
         TemporaryDirectory temporary = TemporaryDirectory.in(disk, directory)) {
       Path db = temporary.path().resolve("db");
-      Position position = replay(disk, call, source.onlyCatalog(call.text("history")), moment, db);
+      Position position = replay(disk, call, source.catalogFor(call.text("history"), moment), moment, db);
       SnapshotFile draft = new SnapshotFile(temporary.path().resolve("snapshot"), false);
       draft.saveFrom(disk, db);
       disk.rename(draft.path(), target);

@@ -63,6 +63,9 @@ class ReleasedDataTest {
       Path history = archive.resolveSibling("history");
       Object[] timeline =
           Files.exists(history) ? new Object[] {"--history", Files.readString(history).strip()} : new Object[0];
+      assertThat(backup.restore(root.resolve("default")).status()).as("without --history").isZero();
+      assertThat(Files.readString(archive.resolveSibling("backup.json")))
+          .contains(keysAsJson(root.resolve("default/member/snap/db")));
       assertThat(backup.run("verify", timeline).out()).contains("is intact up to");
       assertThat(backup.restore(root.resolve("data"), timeline).status()).isZero();
 
