@@ -7,10 +7,11 @@ import dev.kvorum.healing.health.HealthReader;
 import dev.kvorum.healing.join.DeletionCheck;
 import dev.kvorum.healing.join.JoinService;
 import dev.kvorum.healing.join.Promotion;
-import dev.kvorum.healing.join.Roles;
+import dev.kvorum.healing.join.Quarantine;
 import dev.kvorum.healing.join.StaleList;
+import dev.kvorum.healing.join.StartState;
+import dev.kvorum.healing.join.StartStatus;
 import dev.kvorum.healing.join.StatusService;
-import dev.kvorum.healing.join.Withdrawal;
 import dev.kvorum.healing.log.LeaderCheck;
 import dev.kvorum.healing.log.LogOffers;
 import dev.kvorum.healing.log.OwnOutline;
@@ -40,7 +41,7 @@ public final class Healing implements Extension, ReadReplicas {
 
   private final MemberView local;
   private final MemberActions actions;
-  private final Roles roles;
+  private final StartStatus status;
   private final HealthReader health;
   private final OwnOutline outline;
   private final LeaderCheck leaderCheck;
@@ -53,11 +54,11 @@ public final class Healing implements Extension, ReadReplicas {
   private final boolean isAutomatic;
 
   public Healing(MemberView local, MemberActions actions) {
-    this(local, actions, Roles.byFlags(local.config()));
+    this(local, actions, StartStatus.running(local.config()));
   }
 
-  public Healing(MemberView local, MemberActions actions, Roles roles) {
-    this.roles = roles;
+  public Healing(MemberView local, MemberActions actions, StartStatus status) {
+    this.status = status;
     this.local = local;
     this.actions = actions;
     this.isAutomatic = local.startCheck() != Startup.Check.NONE;
@@ -70,28 +71,33 @@ public final class Healing implements Extension, ReadReplicas {
 
   @Override
   public void start() {
-    Withdrawal withdrawal = new Withdrawal(local, actions);
-    actions.damage().whenFound(withdrawal::quarantine);
-    new StatusService(local, outline, roles).start();
-    new JoinService(local, actions, health).start();
+    Quarantine quarantine = new Quarantine(local, actions);
+    actions.damage().whenFound(quarantine::begin);
+    new StatusService(local, outline, status).start();
+    new JoinService(local, actions, health, status.roles()).start();
     if (local.config().healing().autoJoin() || local.config().compaction().compactsAtQuota()) {
       health.reportEtcdMembers();
     }
     if (isAutomatic) {
       leaderCheck.start(health);
       new LogOffers(local, outline, leaderCheck).start();
-      new Promotion(local, actions, health, roles).start();
+      new Promotion(local, actions, health, status.roles()).start();
     }
     if (isAutomatic && local.startCheck() != Startup.Check.ALL_COPIES) {
       local.storage().diskLoop().schedule(RENEW_MARK_NANOS, this::renewMark);
     }
     if (local.startCheck().replacesData(local.config())) {
       LOG.info("this member runs with --self-heal");
-      new DeletionCheck(local, actions, withdrawal).start();
+      new DeletionCheck(local, actions, quarantine).start();
     }
     new Scrubber(local, actions).start();
     comparison.start();
     new SpaceRecovery(local, actions, health).start();
+  }
+
+  /// Null for a member that starts as etcd does. Any thread.
+  public @Nullable StartState startState() {
+    return isAutomatic ? status.state() : null;
   }
 
   @Override

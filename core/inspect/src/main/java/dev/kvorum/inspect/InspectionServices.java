@@ -25,6 +25,7 @@ import dev.kvorum.inspect.diagnosis.DiagnosisService;
 import dev.kvorum.inspect.keyspace.KeyspaceService;
 import dev.kvorum.member.Extension;
 import dev.kvorum.member.MemberView;
+import dev.kvorum.member.RecoveryView;
 import dev.kvorum.member.RpcTable;
 import org.jspecify.annotations.Nullable;
 
@@ -37,12 +38,15 @@ public final class InspectionServices implements Extension {
   private final DiagnosisService diagnosis;
 
   /// @param backup null if the member keeps none
-  public InspectionServices(MemberView local, CertificateSource certificates, @Nullable ContinuousBackup backup) {
+  /// @param recovery null for a member without a peer port
+  public InspectionServices(
+      MemberView local, CertificateSource certificates, @Nullable ContinuousBackup backup,
+      @Nullable RecoveryView recovery) {
     Inspection inspection = new Inspection(local);
     this.keyspace = new KeyspaceService(inspection);
     this.activity = new ActivityService(inspection);
     this.coordination = new CoordinationService(inspection);
-    this.diagnosis = new DiagnosisService(inspection, activity.recorder(), certificates, backup);
+    this.diagnosis = new DiagnosisService(inspection, activity.recorder(), certificates, backup, recovery);
   }
 
   /// Takes the requests that have ended.

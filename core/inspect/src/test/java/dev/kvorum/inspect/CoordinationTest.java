@@ -43,7 +43,7 @@ class CoordinationTest {
   private static final Caller ROOT = caller("10.0.0.1:1", "root");
   private static final Caller ANN = caller("10.0.0.2:2", "ann");
   private static final Extension.Factory INSPECTION =
-      (local, actions) -> List.of(new InspectionServices(local, CertificateSource.NONE, null));
+      (local, actions) -> List.of(new InspectionServices(local, CertificateSource.NONE, null, null));
 
   @TempDir Path directory;
 

@@ -39,6 +39,11 @@ public interface Extension {
     return true;
   }
 
+  /// Whether Raft must stand still, so that the member acknowledges no write. On the Raft loop, in each of its turns.
+  default boolean holdsRaft() {
+    return false;
+  }
+
   /// A peer says that this member was removed. Any thread.
   ///
   /// @return true if the extension checks that, and then calls [MemberActions#retire] itself

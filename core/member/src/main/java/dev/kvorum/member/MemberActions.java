@@ -1,15 +1,20 @@
 package dev.kvorum.member;
 
 import dev.kvorum.api.EtcdException;
+import dev.kvorum.env.Bytes;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.Lifecycle;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Lifetime;
+import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.WaitingTask;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.membership.MembershipChange;
+import dev.kvorum.state.request.Compare;
 import dev.kvorum.state.request.Request;
+import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// All that an [Extension] can do to its member and to the cluster. Methods are called on the apply loop, unless they
 /// say otherwise. Their callbacks run on any thread.
@@ -54,6 +59,17 @@ public final class MemberActions {
   public void propose(Request request, Runnable applied, Consumer<EtcdException> refused) {
     long term = replica.raftLoop.status().term();
     replica.proposals.proposeIn(term, Lifetime.ENDLESS, request, outcome -> applied.run(), refused);
+  }
+
+  /// Writes to the log a transaction whose put never runs. Alarms and limits refuse it like any other put.
+  ///
+  /// @param done gets null, or the refusal
+  public void checkWrite(Consumer<@Nullable EtcdException> done) {
+    Bytes key = Bytes.utf8("kvorum-write-check");
+    Request never =
+        new Request.Txn(
+            List.of(Compare.version(key, Compare.Result.LESS, 0)), List.of(Request.Put.of(key, key)), List.of());
+    replica.proposals.propose(Login.MEMBER, never, outcome -> done.accept(outcome.refusal()), done::accept);
   }
 
   public void changeMembers(MembershipChange change, Runnable applied, Consumer<EtcdException> refused) {

@@ -164,7 +164,7 @@ final class Replica {
     this.readIndex = new ReadIndex(fairness, config, boot.node(), raftLoop, applyLoop, ids, context.meters());
     this.pipeline =
         new WritePipeline(context, config, boot.node(), raftLoop, readIndex, fairness, state, this::peerView);
-    raftLoop.serve(readIndex, pipeline);
+    raftLoop.serve(readIndex, pipeline, this::isRaftHeld);
 
     this.headers = new Headers(boot.clusterId(), memberId, () -> raftLoop.status().term());
     LongSupplier applyLag = () -> raftLoop.status().committed() - applyLoop.appliedIndex();
@@ -291,6 +291,15 @@ final class Replica {
     }
   }
 
+  private boolean isRaftHeld() {
+    for (int i = 0; i < extensions.size(); i++) {
+      if (extensions.get(i).holdsRaft()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private PeerView peerView() {
     return peers.view();
   }
@@ -325,9 +334,14 @@ final class Replica {
     }
     // A member on an old volume learns at its next start whether it has a successor.
     boolean mayBeOutdated = startCheck.isUnconfirmed() && !ready && !state.isRemoved();
+    // The leader removes a joining member that it cannot reach. That member joins again at its next start.
+    boolean wasJoining =
+        startCheck.replacesData(config) && !config.cluster().isReadReplica() && !state.isRemoved()
+            && !state.membership().isVoter(headers.memberId());
     Lifecycle lifecycle = context.lifecycle();
     // the delay lets pending messages leave, above all the acknowledgement of this removal
-    applyLoop.loop().schedule(REMOVED_NANOS, mayBeOutdated ? lifecycle::restartRequired : lifecycle::removed);
+    Runnable end = mayBeOutdated || wasJoining ? lifecycle::restartRequired : lifecycle::removed;
+    applyLoop.loop().schedule(REMOVED_NANOS, end);
   }
 
   /// Whether the member has asked for its removal, and joins again as a read replica at its next start.

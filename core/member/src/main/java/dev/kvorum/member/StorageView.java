@@ -39,9 +39,9 @@ public final class StorageView {
     return replica.jobs.memory().isCrowded();
   }
 
-  /// Whether a second state of the same size fits into the memory for keys.
-  public boolean hasMemoryForCopy() {
-    return replica.jobs.memory().hasRoomForCopy();
+  /// The memory that the keys and leases take.
+  public long keyBytes() {
+    return replica.jobs.memory().keyBytes();
   }
 
   public long leaseTtlMinSeconds() {

@@ -55,6 +55,16 @@ public final class Refounding implements AutoCloseable {
     }
   }
 
+  /// An alarm names a member of the old cluster. The new members raise it again if its cause is left.
+  public void clearAlarms() throws CorruptionException {
+    clear(BucketName.ALARM);
+  }
+
+  /// The caller has deleted the keys of the leases.
+  void clearLeases() throws CorruptionException {
+    clear(BucketName.LEASE);
+  }
+
   /// The entry of the new log that this state belongs to.
   public void position(long index, long term) throws CorruptionException {
     Bucket meta = bucket(BucketName.META);

@@ -133,7 +133,7 @@ public final class StateMachine implements AutoCloseable {
     }
   }
 
-  private static void checkSupported(Backend backend, Schema schema) throws IOException {
+  static void checkSupported(Backend backend, Schema schema) throws IOException {
     try {
       schema.checkSupported(backend.batch().term());
     } catch (SchemaException e) {

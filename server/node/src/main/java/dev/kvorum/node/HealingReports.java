@@ -3,6 +3,7 @@ package dev.kvorum.node;
 import dev.kvorum.env.Clock;
 import dev.kvorum.env.World;
 import dev.kvorum.healing.join.SetAside;
+import dev.kvorum.healing.join.StartState;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.HealingStep;
@@ -16,13 +17,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Turns healing steps into metrics and lines of the audit log. Thread-safe.
+/// Turns healing steps into metrics and lines of the audit log, and the state of the start into a metric.
+/// Thread-safe.
 final class HealingReports implements Consumer<HealingEvent> {
   private final Clock clock;
   private final @Nullable AuditLog audit;
   private final MetricFamily<Counter> steps;
   private final MetricFamily<Gauge> lastStep;
   private final Gauge damaged;
+  private final MetricFamily<Gauge> states;
 
   HealingReports(World world, MemberConfig config, MetricsRegistry registry, @Nullable AuditLog audit) {
     this.clock = world.clock();
@@ -35,6 +38,9 @@ final class HealingReports implements Consumer<HealingEvent> {
         registry.gauges(
             "kvorum_healing_last_step_timestamp_seconds", "When the member last reported a step; 0 for never.", "step");
     this.damaged = registry.gauge("kvorum_member_damaged", "Whether the member knows that its data is damaged.");
+    this.states =
+        registry.gauges("kvorum_start_state", "1 for the state of the member's start, and 0 for the others.", "state");
+    entered(StartState.RUNNING); // a member that starts as etcd does serves no metrics before that state
     for (HealingStep step : HealingStep.values()) {
       steps.labels(step.label());
       lastStep.labels(step.label());
@@ -50,6 +56,12 @@ final class HealingReports implements Consumer<HealingEvent> {
       return setAside.count();
     } catch (IOException unreadable) {
       return Double.NaN;
+    }
+  }
+
+  void entered(StartState current) {
+    for (StartState state : StartState.values()) {
+      states.labels(state.label()).set(state == current);
     }
   }
 

@@ -6,11 +6,12 @@ import dev.kvorum.backup.start.AutoRestore;
 import dev.kvorum.backup.start.StoreReader;
 import dev.kvorum.env.World;
 import dev.kvorum.healing.Healing;
-import dev.kvorum.healing.join.AutoStart;
 import dev.kvorum.healing.join.ForcedStart;
-import dev.kvorum.healing.join.Roles;
+import dev.kvorum.healing.join.StartState;
 import dev.kvorum.healing.join.StartupLinks;
+import dev.kvorum.healing.start.StartMachine;
 import dev.kvorum.healing.succession.CommandService;
+import dev.kvorum.healing.succession.RunningMember;
 import dev.kvorum.healing.succession.Succession;
 import dev.kvorum.inspect.InspectionServices;
 import dev.kvorum.member.Extension;
@@ -45,7 +46,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -101,38 +101,55 @@ public final class Node implements AutoCloseable {
   /// @throws IOException with etcd's text, if the settings or the data cannot be used
   public static Node start(NodeSettings settings, NodeEnvironment environment, FirstStart firstStart)
       throws IOException {
-    return launch(settings, environment, event -> {}, (context, target) -> new Entry(Startup.of(firstStart), null));
+    Entry alone = new Entry(Startup.of(firstStart), null);
+    return launch(settings, environment, event -> {}, (context, target, reports) -> alone);
   }
 
-  /// The same for a member with peers, which it asks whether a `--force-new-cluster` is left over.
+  /// The same for a member with peers, which it asks whether a `--force-new-cluster` is left over. It does not start
+  /// on the data of a cluster that a successor has replaced.
+  ///
+  /// @param links are closed by the node
   public static Node start(
       NodeSettings settings, NodeEnvironment environment, FirstStart firstStart, StartupLinks links)
       throws IOException {
-    Startup startup = ForcedStart.around(links, force -> Startup.of(firstStart, force));
-    return launch(settings, environment, event -> {}, (context, target) -> new Entry(startup, null));
+    Startup plain = ForcedStart.around(links, force -> Startup.of(firstStart, force));
+    return launch(
+        settings, environment, event -> {},
+        (context, target, reports) -> {
+          Succession succession = succession(settings.member(), links, context, target, Succession.Listener.NONE);
+          return new Entry(succession.guard(plain), succession);
+        });
   }
 
   /// What a member needs that finds its own way into its cluster.
   ///
   /// @param links are closed by the node
   /// @param onHealing hears each healing step, on any thread
+  /// @param onState hears each state of the start, on any thread
   /// @param onLeaderless gets the calls that the client ports are to serve before the member is ready, or null for none
   public record AutoJoin(
-      StartupLinks links, Consumer<HealingEvent> onHealing, Consumer<@Nullable CallHandler> onLeaderless) {}
+      StartupLinks links, Consumer<HealingEvent> onHealing, Consumer<StartState> onState,
+      Consumer<@Nullable CallHandler> onLeaderless) {}
 
   /// The same for such a member. Blocks until it has a place in its cluster.
   public static Node start(NodeSettings settings, NodeEnvironment environment, AutoJoin auto) throws IOException {
-    return launch(settings, environment, auto.onHealing(), (context, target) -> join(settings, auto, context, target));
+    return launch(
+        settings, environment, auto.onHealing(),
+        (context, target, reports) -> join(settings, auto, context, target, reports));
   }
 
   /// How the member enters its cluster.
   ///
-  /// @param succession null unless the member finds its own way
+  /// @param succession null for a member without a peer port
   private record Entry(Startup startup, @Nullable Succession succession) {}
 
+  @FunctionalInterface
+  private interface Entries {
+    Entry create(MemberContext context, @Nullable BackupTarget target, HealingReports reports);
+  }
+
   private static Node launch(
-      NodeSettings settings, NodeEnvironment environment, Consumer<HealingEvent> onHealing,
-      BiFunction<MemberContext, @Nullable BackupTarget, Entry> entries)
+      NodeSettings settings, NodeEnvironment environment, Consumer<HealingEvent> onHealing, Entries entries)
       throws IOException {
     World world = environment.world();
     AuditLog audit = null;
@@ -149,7 +166,7 @@ public final class Node implements AutoCloseable {
               world, environment.memory(), environment.links(), credentials(settings.auth(), environment), observer,
               observer, RaftTap.NONE, listener);
       BackupTarget target = settings.backup() == null ? null : settings.backup().open();
-      Entry entry = entries.apply(context, target);
+      Entry entry = entries.create(context, target, reports);
       succession = entry.succession();
       Extension.Factory extensions = extensions(target, succession, settings.quotas(), environment);
       member =
@@ -167,17 +184,32 @@ public final class Node implements AutoCloseable {
   }
 
   private static Entry join(
-      NodeSettings settings, AutoJoin auto, MemberContext context, @Nullable BackupTarget target) {
-    MemberConfig config = settings.member();
+      NodeSettings settings, AutoJoin auto, MemberContext context, @Nullable BackupTarget target,
+      HealingReports reports) {
+    Succession.Listener ports =
+        new Succession.Listener() {
+          @Override
+          public void entered(StartState state) {
+            reports.entered(state);
+            auto.onState().accept(state);
+          }
+
+          @Override
+          public void leaderless(@Nullable CommandService commands) {
+            auto.onLeaderless().accept(commands == null ? null : new ClusterCommandCalls(commands, context.audit()));
+          }
+        };
+    Succession succession = succession(settings.member(), auto.links(), context, target, ports);
+    RestoreSource restore = restoreSource(settings, context.world(), target);
+    return new Entry(StartMachine.through(auto.links(), restore, succession), succession);
+  }
+
+  private static Succession succession(
+      MemberConfig config, StartupLinks links, MemberContext context, @Nullable BackupTarget target,
+      Succession.Listener listener) {
     BackupAccess backup =
         target == null ? null : new StoreReader(context.world().disk(), config, target, Thread::startVirtualThread);
-    Consumer<@Nullable CommandService> onLeaderless =
-        service ->
-            auto.onLeaderless().accept(service == null ? null : new ClusterCommandCalls(service, context.audit()));
-    Succession succession =
-        new Succession(context.world(), config, auto.links(), backup, context.credentials(), onLeaderless);
-    RestoreSource restore = restoreSource(settings, context.world(), target);
-    return new Entry(AutoStart.through(auto.links(), restore, succession), succession);
+    return new Succession(context, config, links, backup, listener);
   }
 
   /// The downloads of a restore wait for the store, so they do not run on the member's workers.
@@ -199,10 +231,10 @@ public final class Node implements AutoCloseable {
     }
     return (local, actions) -> {
       Healing healing =
-          new Healing(local, actions, succession == null ? Roles.byFlags(local.config()) : succession.roles());
-      Extension commands = succession == null ? null : succession.extension(local, actions);
+          succession == null ? new Healing(local, actions) : new Healing(local, actions, succession.status());
+      RunningMember commands = succession == null ? null : succession.extension(local, actions);
       ContinuousBackup backup = target == null ? null : new ContinuousBackup(local, target);
-      InspectionServices inspection = new InspectionServices(local, environment.certificates(), backup);
+      InspectionServices inspection = new InspectionServices(local, environment.certificates(), backup, commands);
       QuotaReload reload = source == null ? null : new QuotaReload(local, source, quotas);
       return Stream.<@Nullable Extension>of(healing, commands, backup, inspection, reload)
           .filter(Objects::nonNull).toList();

@@ -215,15 +215,12 @@ public final class EtcdServer {
           calls ->
               operatorPort.serve(
                   calls == null ? null : ClientServices.beforeReady(config, environment.budget(), calls, pages));
-      node = Node.start(settings, nodeEnvironment, new Node.AutoJoin(startupLinks, pages::show, onLeaderless));
+      Node.AutoJoin auto = new Node.AutoJoin(startupLinks, pages::show, pages::show, onLeaderless);
+      node = Node.start(settings, nodeEnvironment, auto);
     } else {
-      try {
-        long timeoutNanos = settings.member().requestTimeoutNanos();
-        ClusterEntry entry = new ClusterEntry(config, environment.peers().next(), dialling, timeoutNanos);
-        node = Node.start(settings, nodeEnvironment, entry, startupLinks);
-      } finally {
-        startupLinks.close();
-      }
+      long timeoutNanos = settings.member().requestTimeoutNanos();
+      ClusterEntry entry = new ClusterEntry(config, environment.peers().next(), dialling, timeoutNanos);
+      node = Node.start(settings, nodeEnvironment, entry, startupLinks);
     }
     port.open(node.member().peers());
     return node;

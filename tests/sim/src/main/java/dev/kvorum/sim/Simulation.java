@@ -17,6 +17,7 @@ import dev.kvorum.sim.client.SnapshotClient;
 import dev.kvorum.sim.client.SpaceClient;
 import dev.kvorum.sim.client.TransferClient;
 import dev.kvorum.sim.client.WatchClient;
+import dev.kvorum.sim.cluster.CarelessRun;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.CommonFaultRun;
 import dev.kvorum.sim.cluster.CopiedVolumes;
@@ -194,7 +195,7 @@ public final class Simulation {
     return play(seed, membersMax, sink, simulation -> simulation.allRuns(seed));
   }
 
-  /// Plays only the [OperatorRun] of `seed`. [#play] includes it for some seeds.
+  /// Plays only the [OperatorRun] and the [CarelessRun] of `seed`. [#play] includes them for some seeds.
   public static Outcome playOperator(long seed, int membersMax, @Nullable Consumer<String> sink) {
     return play(seed, membersMax, sink, simulation -> simulation.operator(seed));
   }
@@ -250,6 +251,14 @@ public final class Simulation {
     Cluster operated = new Cluster(new Scheduler(own.split(), trace), own.split(), scenario.withCommands(own));
     Logs.to(trace, operated.scheduler());
     new OperatorRun(operated, own.split()).play(heard -> judges(operated, heard).judge());
+    operated.counts().keySet().forEach(cluster::countOnce);
+    return operated.finding() == null ? carelessOperator(own) : operated.finding();
+  }
+
+  private @Nullable Finding carelessOperator(SplittableRandom own) {
+    Cluster operated = new Cluster(new Scheduler(own.split(), trace), own.split(), scenario.withCommands(own));
+    Logs.to(trace, operated.scheduler());
+    new CarelessRun(operated, own.split()).play();
     operated.counts().keySet().forEach(cluster::countOnce);
     return operated.finding();
   }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///     --members N           clusters of N members at most (7)
 ///     --keep-going          goes on after a finding
 ///     --jobs N              plays that many at a time (as many as there are processors)
-///     --operator            plays only the run with `etcdctl cluster`, also for named seeds
+///     --operator            plays only the runs with `etcdctl cluster`, also for named seeds
 /// ```
 ///
 /// Exits 0 when nothing was found, 1 when something was, 2 when it does not understand.

@@ -22,6 +22,9 @@ final class ClusterCommands {
       finishes the work. Replaced data is kept in the directory set-aside. All members need --self-heal
       and --cluster-commands, and the caller needs the root role.""";
 
+  private static final long BUMP_MIN = 1_000_000_000L;
+  private static final long BUMP_MAX = 1_000_000_000_000_000L;
+
   private ClusterCommands() {}
 
   static Command.Group group() {
@@ -29,6 +32,11 @@ final class ClusterCommands {
     Flag voters = Flag.texts("voters", "", "the names of the future voters; all others become read replicas");
     Flag founderLost =
         Flag.truth("founder-lost", "the founder of an unfinished restore or recovery is permanently lost");
+    Flag bump = Flag.number("bump-revision", 0, "what is added to the highest known revision, if more than 1000000000");
+    Flag ignoreTimeline =
+        Flag.texts("ignore-timeline", "", "timelines of the backup that may be later than this cluster, or still grow");
+    Flag authChange =
+        Flag.truth("accept-auth-change", "go on if authentication is off afterwards, or your credentials are refused");
     Command restore =
         new Command(
                 "restore", "[options]", "Takes the running cluster back to a moment of its backup, or to a snapshot",
@@ -37,7 +45,9 @@ final class ClusterCommands {
                 Flag.text("history", "", "the timeline in the backup, if it is not that of this cluster"),
                 Flag.text("snapshot", "", "a snapshot file, of Kvorum or of etcd"),
                 Flag.truth("skip-hash-check", "accept a snapshot without a checksum, such as a member's db file"),
-                founderLost, yes)
+                Flag.truth("revoke-leases", "remove the restored leases and their keys, so that no lock returns"),
+                Flag.truth("ignore-backup", "restore a snapshot file although the backup cannot be read"),
+                bump, ignoreTimeline, authChange, founderLost, yes)
             .taking(0)
             .withDetails(
                 """
@@ -48,7 +58,8 @@ final class ClusterCommands {
         new Command(
                 "recover", "[options]", "Continues from the survivors after the loss of a majority",
                 voters, Flag.truth("ignore-backup", "continue from the best log, even if the backup is further"),
-                founderLost, yes)
+                Flag.text("history", "", "a later timeline of the backup, from whose end the cluster continues"),
+                bump, ignoreTimeline, authChange, founderLost, yes)
             .taking(0)
             .withDetails(
                 """
@@ -77,18 +88,43 @@ final class ClusterCommands {
     } else if (call.flags().isGiven("revision") && call.number("revision") < 1) {
       throw new ArgumentsException("--revision must be at least 1");
     }
-    ProtoWriter command = begin(Pb.ClusterCommand.Kind.RESTORE);
-    command.flag(Pb.ClusterCommand.IS_FOUNDER_LOST, call.truth("founder-lost"));
+    ProtoWriter command = withSuccessor(call, begin(Pb.ClusterCommand.Kind.RESTORE), hasMoment);
+    command.flag(Pb.ClusterCommand.REVOKES_LEASES, call.truth("revoke-leases"));
     command.number(Pb.ClusterCommand.REVISION, call.number("revision"));
     command.number(Pb.ClusterCommand.TIME_MILLIS, call.flags().isGiven("time") ? parseTime(call.text("time")) : 0);
-    command.text(Pb.ClusterCommand.HISTORY, call.text("history"));
     SnapshotSource snapshot =
         hasMoment ? null : SnapshotSource.read(call.text("snapshot"), call.truth("skip-hash-check"));
     if (snapshot != null) {
       command.number(Pb.ClusterCommand.SNAPSHOT_BYTES, snapshot.databaseBytes());
       command.bytes(Pb.ClusterCommand.SNAPSHOT_SHA256, snapshot.sha256().array());
     }
-    ClusterRun.run(call, command.toByteArray(), snapshot);
+    ClusterRun.run(call, command.toByteArray(), snapshot, hasNewOption(call) || call.truth("revoke-leases"));
+  }
+
+  /// Adds the options that a restore and a recovery share.
+  ///
+  /// @param readsBackup whether the options name the backup as the source
+  private static ProtoWriter withSuccessor(Invocation call, ProtoWriter command, boolean readsBackup)
+      throws ArgumentsException {
+    long bump = call.number("bump-revision");
+    List<String> ignored = call.flags().texts("ignore-timeline");
+    if (call.flags().isGiven("bump-revision") && (bump < BUMP_MIN || bump > BUMP_MAX)) {
+      throw new ArgumentsException("--bump-revision must be between " + BUMP_MIN + " and " + BUMP_MAX);
+    } else if (call.truth("ignore-backup") && (readsBackup || !ignored.isEmpty())) {
+      throw new ArgumentsException("--ignore-backup contradicts the options that need the backup");
+    }
+    command.flag(Pb.ClusterCommand.IS_FOUNDER_LOST, call.truth("founder-lost"));
+    command.flag(Pb.ClusterCommand.IGNORES_BACKUP, call.truth("ignore-backup"));
+    command.text(Pb.ClusterCommand.HISTORY, call.text("history"));
+    command.number(Pb.ClusterCommand.BUMP_REVISION, bump);
+    new TreeSet<>(ignored).forEach(name -> command.text(Pb.ClusterCommand.IGNORED_TIMELINES, name));
+    command.flag(Pb.ClusterCommand.ACCEPTS_AUTH_CHANGE, call.truth("accept-auth-change"));
+    return command;
+  }
+
+  /// Kvorum 1.0 would ignore it without a word.
+  private static boolean hasNewOption(Invocation call) {
+    return call.flags().isGiven("bump-revision");
   }
 
   private static long parseTime(String text) throws ArgumentsException {
@@ -102,13 +138,12 @@ final class ClusterCommands {
 
   static void recover(Invocation call) throws ToolException, IOException, InterruptedException {
     ProtoWriter command = withVoters(call, begin(Pb.ClusterCommand.Kind.RECOVER));
-    command.flag(Pb.ClusterCommand.IS_FOUNDER_LOST, call.truth("founder-lost"));
-    command.flag(Pb.ClusterCommand.IGNORES_BACKUP, call.truth("ignore-backup"));
-    ClusterRun.run(call, command.toByteArray(), null);
+    withSuccessor(call, command, call.flags().isGiven("history"));
+    ClusterRun.run(call, command.toByteArray(), null, hasNewOption(call));
   }
 
   static void switchover(Invocation call) throws ToolException, IOException, InterruptedException {
-    ClusterRun.run(call, withVoters(call, begin(Pb.ClusterCommand.Kind.SWITCHOVER)).toByteArray(), null);
+    ClusterRun.run(call, withVoters(call, begin(Pb.ClusterCommand.Kind.SWITCHOVER)).toByteArray(), null, false);
   }
 
   private static ProtoWriter begin(int kind) {

@@ -112,7 +112,8 @@ final class DoctorCommand {
   private static DoctorReport withoutReport(Session cluster, EndpointAnswers refusals)
       throws ToolException, IOException, InterruptedException {
     if (!refusals.waiting().isEmpty() && refusals.up().isEmpty()) {
-      return DoctorReport.ofWaiting(refusals);
+      List<HttpPage> pages = EtcdExamination.metricsPages(cluster, refusals.waiting());
+      return DoctorReport.ofWaiting(refusals, pages.stream().map(HttpPage::body).toList());
     }
     List<String> leaderless = new ArrayList<>();
     if (refusals.down().equals(refusals.failed())) {

@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// What `doctor` has learned about a cluster.
 ///
@@ -25,6 +27,7 @@ record DoctorReport(
     List<String> beforeMoveBack) {
   static final String METHOD = "inspectpb.Diagnosis/Report";
 
+  private static final Pattern START_STATE = Pattern.compile("(?m)^kvorum_start_state\\{state=\"([a-z-]+)\"} 1$");
   private static final String UNFINISHED =
       "A restore or a recovery may be waiting for its founder. The command then says what to do, and changes nothing.";
 
@@ -94,11 +97,18 @@ record DoctorReport(
   }
 
   /// A report without members. Only a member with data and `--cluster-commands` answers while it waits.
-  static DoctorReport ofWaiting(EndpointAnswers refusals) {
+  ///
+  /// @param metricsPages of the waiting members, in their order
+  static DoctorReport ofWaiting(EndpointAnswers refusals, List<String> metricsPages) {
+    List<String> waiting = new ArrayList<>();
+    for (String endpoint : refusals.waiting()) {
+      Matcher state = START_STATE.matcher(metricsPages.get(waiting.size()));
+      waiting.add(state.find() ? endpoint + " (state " + state.group(1) + ")" : endpoint);
+    }
     Finding finding =
         new Finding(
             Problem.NO_QUORUM, true, 0,
-            "No leader has been found since the start at " + String.join(", ", refusals.waiting())
+            "No leader has been found since the start at " + String.join(", ", waiting)
                 + ". All reads and writes fail there.",
             UNFINISHED + " Otherwise start the stopped members on their data, or repair the network. If no majority of"
                 + " the voters can be started, keep all data directories, and add --yes to carry out the plan that the"

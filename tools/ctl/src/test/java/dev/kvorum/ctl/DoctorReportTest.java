@@ -56,7 +56,9 @@ class DoctorReportTest {
     Map<String, CallException> failed = new LinkedHashMap<>();
     failed.put("a:1", new CallException(GrpcCode.DEADLINE_EXCEEDED, "connection refused", false));
     failed.put("b:1", new CallException(GrpcCode.UNAVAILABLE, EtcdError.NO_LEADER.message(), false));
-    DoctorReport waiting = DoctorReport.ofWaiting(new EndpointAnswers(Map.of(), failed));
+    String metrics = "kvorum_start_state{state=\"opening\"} 0\nkvorum_start_state{state=\"pledged\"} 1\n";
+    DoctorReport waiting = DoctorReport.ofWaiting(new EndpointAnswers(Map.of(), failed), List.of(metrics));
+    assertThat(waiting.findings().getFirst().message()).contains("(state pledged)");
 
     assertThat(waiting.findings()).map(Finding::code).containsExactly("no-quorum");
     assertThat(waiting.findings().getFirst().command(Step::line))

@@ -20,6 +20,7 @@ public final class Doctor {
     DelayRules.check(cluster, findings);
     CertificateRules.check(cluster, findings);
     BackupRules.check(cluster, findings);
+    RecoveryRules.check(cluster, findings);
     findings.sort(Finding.WORST_FIRST);
     return findings;
   }

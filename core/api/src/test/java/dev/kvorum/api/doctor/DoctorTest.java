@@ -15,6 +15,7 @@ import dev.kvorum.api.doctor.MemberFacts.Syncs;
 import dev.kvorum.api.doctor.NetworkFacts.Link;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -51,12 +52,13 @@ class DoctorTest {
     boolean isEtcd;
     boolean allowsCommands;
     int initialMembers = 3;
+    RecoveryFacts recovery = RecoveryFacts.NONE;
 
     ExaminedMember build(int id) {
       MemberFacts facts =
           new MemberFacts(
               raft, space, history, syncs, backup, certificates, isDamaged, events, shortages, quotas, delays,
-              network, allowsCommands, initialMembers);
+              network, allowsCommands, initialMembers, recovery);
       boolean answers = isUp && !isEtcd;
       return new ExaminedMember(
           id, "m" + id, List.of("http://m" + id), isLearner, isReadReplica, isUp, answers ? facts : null);
@@ -130,6 +132,33 @@ class DoctorTest {
     assertThat(findings().get(0).advice()).contains("restore a backup");
     all.forEach(draft -> draft.allowsCommands = true);
     assertThat(findings().get(0).advice()).contains("`etcdctl cluster recover`", "from m4");
+  }
+
+  @Test
+  void settingsThatWouldBreakARecoveryAreReportedBeforehand() {
+    RecoverySettings usual = new RecoverySettings("m", false, true, 1, 1, false, 7, List.of());
+    all.forEach(draft -> draft.recovery = new RecoveryFacts(usual, List.of()));
+    assertFound();
+    Map<String, RecoverySettings> odd =
+        Map.of(
+            "--cluster-commands", new RecoverySettings("m2", false, false, 1, 1, false, 7, List.of()),
+            "--initial-cluster-token", new RecoverySettings("m2", false, true, 2, 1, false, 7, List.of()),
+            "--max-learners", new RecoverySettings("m2", false, true, 1, 2, false, 7, List.of()),
+            "--force-new-cluster", new RecoverySettings("m2", false, true, 1, 1, true, 7, List.of()),
+            "--backup-url", new RecoverySettings("m2", true, true, 1, 1, false, 0, List.of()));
+    odd.forEach(
+        (flag, settings) -> {
+          follower.recovery = new RecoveryFacts(settings, List.of());
+          assertFound("recovery-at-risk");
+          assertThat(findings().getFirst().message()).startsWith("Member m2").contains(flag);
+        });
+  }
+
+  @Test
+  void aFencedMemberIsReportedWithItsState() {
+    leader.recovery = new RecoveryFacts(null, List.of(new RecoveryFacts.WaitingPeer("m4", "fenced", "no flag")));
+    assertFound("member-waiting");
+    assertThat(findings().getFirst().message()).contains("m4", "fenced");
   }
 
   private Draft addReplica() {

@@ -75,6 +75,7 @@ public final class Replay implements AutoCloseable {
     }
     OfflineState state;
     try {
+      workspace.listener().unpacked();
       state = new OfflineState(workspace, leaseTtlMinSeconds(chain, history));
     } catch (CorruptionException e) {
       throw history.damaged(snapshot, "is not a valid database: " + e.what());
@@ -157,6 +158,7 @@ public final class Replay implements AutoCloseable {
       }
       position = new Position(record.index(), 0, machine().keys().currentRevision(), record.timeMillis());
       state.commitIfDue();
+      workspace.listener().keysTake(machine().keys().heapBytes() + machine().leases().heapBytes());
     }
     position = segment.name().end().at(position.timeMillis());
   }

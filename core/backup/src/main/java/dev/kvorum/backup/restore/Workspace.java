@@ -20,7 +20,13 @@ public record Workspace(Disk disk, Path file, Executor threads, Listener listene
 
     default void unpacking(Chain chain) {}
 
+    /// The file has the database of the snapshot, which is loaded next.
+    default void unpacked() throws IOException {}
+
     default void read(Segment segment) {}
+
+    /// @param bytes the memory that the keys and leases take after an entry
+    default void keysTake(long bytes) throws IOException {}
 
     /// A request was applied.
     default void applied(LogRecord record, ApplyOutcome outcome) throws IOException {}

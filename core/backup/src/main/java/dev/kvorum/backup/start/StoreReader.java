@@ -1,6 +1,8 @@
 package dev.kvorum.backup.start;
 
+import dev.kvorum.api.backuppb.SegmentHeader;
 import dev.kvorum.api.clusterpb.ClusterCommand;
+import dev.kvorum.api.healingpb.MemberSettings;
 import dev.kvorum.backup.format.History;
 import dev.kvorum.backup.format.LogRecord;
 import dev.kvorum.backup.format.ObjectName;
@@ -8,6 +10,7 @@ import dev.kvorum.backup.format.Position;
 import dev.kvorum.backup.restore.Catalog;
 import dev.kvorum.backup.restore.Chain;
 import dev.kvorum.backup.restore.HistoryEnd;
+import dev.kvorum.backup.restore.HistoryOrigin;
 import dev.kvorum.backup.restore.Moment;
 import dev.kvorum.backup.restore.Replay;
 import dev.kvorum.backup.restore.RestorePlan;
@@ -16,15 +19,22 @@ import dev.kvorum.backup.ship.BackupTarget;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.GoQuote;
 import dev.kvorum.member.bootstrap.BackupAccess;
+import dev.kvorum.member.bootstrap.BackupAccess.Listing;
+import dev.kvorum.member.bootstrap.BackupAccess.Timeline;
 import dev.kvorum.member.bootstrap.MemberDirectory;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.state.ApplyOutcome;
+import dev.kvorum.state.StateInventory;
+import dev.kvorum.state.TooManyKeysException;
+import dev.kvorum.state.membership.MemberIds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The [BackupAccess] of a member's own store.
@@ -33,8 +43,50 @@ import org.jspecify.annotations.Nullable;
 public record StoreReader(Disk disk, MemberConfig config, BackupTarget target, Executor threads)
     implements BackupAccess {
   @Override
-  public @Nullable Point end(List<Long> clusterIds) throws IOException {
-    for (History history : historiesOf(clusterIds)) {
+  public void describe(MemberSettings.Builder settings) {
+    settings.setBackupUrlHash(MemberIds.ofBootstrap(List.of(target.url()), "")).addAllBackupKeyIds(target.keys().ids());
+  }
+
+  @Override
+  public long intervalNanos() {
+    return target.options().intervalNanos();
+  }
+
+  @Override
+  public Listing list(Progress progress) throws IOException {
+    target.store().requirePresent();
+    List<History> all = History.all(target.store(), target.keys());
+    List<Timeline> timelines = new ArrayList<>();
+    for (History history : all) {
+      progress.report("listing the timeline " + history.name());
+      HistoryEnd end = HistoryEnd.read(history);
+      if (end != null) {
+        timelines.add(timeline(HistoryOrigin.read(end), all));
+      }
+    }
+    Stream<Long> reserved = new ReservedRevisions(target.store()).read().stream();
+    long highest = Stream.concat(reserved, timelines.stream().map(Timeline::revision)).reduce(0L, Math::max);
+    return new Listing(timelines, highest);
+  }
+
+  private Timeline timeline(HistoryOrigin origin, List<History> all) throws IOException {
+    HistoryEnd end = origin.end();
+    SegmentHeader header = origin.header();
+    long idleMillis = Math.max(header.getIdleMillis(), TimeUnit.NANOSECONDS.toMillis(target.options().idleNanos()));
+    return new Timeline(
+        end.history().name(), end.history().clusterId(), end.id(), end.last().index(), end.revision(),
+        origin.writtenAtMillis(), idleMillis, header.getOwner().getPeerUrlsList(),
+        all.stream().filter(origin::isAfter).map(History::name).toList(), header.getLineage().getBeganEmpty(),
+        end.history().id() == markedId());
+  }
+
+  private long markedId() throws IOException {
+    return new MemberDirectory(disk, config).backupHistoryId().first();
+  }
+
+  @Override
+  public @Nullable Point end(ClusterCommand command, List<Long> clusterIds) throws IOException {
+    for (History history : historiesFor(command, clusterIds)) {
       HistoryEnd end = HistoryEnd.read(history);
       if (end != null && end.hasSnapshot()) {
         return point(history, end.last().end(), lastTerm(history, end.last().index()), 0);
@@ -65,7 +117,7 @@ public record StoreReader(Disk disk, MemberConfig config, BackupTarget target, E
   @Override
   public Point find(ClusterCommand command, List<Long> clusterIds) throws IOException {
     List<String> misses = new ArrayList<>();
-    for (History history : command.getHistory().isEmpty() ? historiesOf(clusterIds) : named(command.getHistory())) {
+    for (History history : historiesFor(command, clusterIds)) {
       Catalog catalog = Catalog.read(history);
       Chain chain;
       try {
@@ -84,27 +136,37 @@ public record StoreReader(Disk disk, MemberConfig config, BackupTarget target, E
   }
 
   @Override
-  public Point write(ClusterCommand command, String name, Path database, Progress progress) throws IOException {
-    History history = named(name).getFirst();
+  public void write(ClusterCommand command, String name, Path database, long keyBytesMax, Progress progress)
+      throws IOException {
     Workspace.Listener listener =
         new Workspace.Listener() {
+          @Override
+          public void unpacked() throws IOException {
+            StateInventory.read(disk, database, keyBytesMax / 2, keyBytesMax);
+          }
+
           @Override
           public void applied(LogRecord record, ApplyOutcome outcome) throws IOException {
             if (record.index() % 1_024 == 0) {
               progress.report("replaying the backup, at revision " + outcome.revision());
             }
           }
+
+          @Override
+          public void keysTake(long bytes) throws IOException {
+            if (bytes > keyBytesMax) {
+              throw new TooManyKeysException(keyBytesMax);
+            }
+          }
         };
     progress.report("reading the backup");
-    Workspace workspace = new Workspace(disk, database, threads, listener);
-    try (Replay replay = Replay.to(momentOf(command), Catalog.read(history), workspace)) {
-      return point(history, replay.position(), 0, 0);
-    }
+    Catalog catalog = Catalog.read(named(name).getFirst());
+    Replay.to(momentOf(command), catalog, new Workspace(disk, database, threads, listener)).close();
   }
 
   @Override
-  public void reserve(long revision, String history) throws IOException {
-    new ReservedRevisions(target.store()).add(revision, history);
+  public void reserve(long revision, String source) throws IOException {
+    new ReservedRevisions(target.store()).add(revision, source);
   }
 
   private static Moment momentOf(ClusterCommand command) {
@@ -114,18 +176,19 @@ public record StoreReader(Disk disk, MemberConfig config, BackupTarget target, E
     return command.getTimeMillis() != 0 ? new Moment.AtTime(command.getTimeMillis()) : new Moment.Latest();
   }
 
-  private Point point(History history, Position at, long term, long bytes) throws IOException {
-    ObjectName tail = history.tail();
-    long highest = Math.max(at.revision(), tail == null ? 0 : tail.end().revision());
-    highest = new ReservedRevisions(target.store()).read().stream().reduce(highest, Math::max);
-    return new Point(history.name(), history.clusterId(), at.index(), term, at.revision(), at.time(), bytes, highest);
+  private static Point point(History history, Position at, long term, long bytes) {
+    return new Point(history.name(), history.clusterId(), at.index(), term, at.revision(), at.time(), bytes);
+  }
+
+  private List<History> historiesFor(ClusterCommand command, List<Long> clusterIds) throws IOException {
+    return command.getHistory().isEmpty() ? historiesOf(clusterIds) : named(command.getHistory());
   }
 
   /// In the order of the IDs. A clone has the ID of its original, so the member's marker decides between them.
   private List<History> historiesOf(List<Long> clusterIds) throws IOException {
     target.store().requirePresent();
     List<History> all = History.all(target.store(), target.keys());
-    long marked = new MemberDirectory(disk, config).backupHistoryId().first();
+    long marked = markedId();
     List<History> found = new ArrayList<>();
     for (long clusterId : clusterIds) {
       List<History> same = all.stream().filter(each -> each.clusterId() == clusterId).toList();

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /// What the other members have answered to one round of a starting member's questions.
 ///
 /// @param atOwnUrl null if this member's own peer URL gave no answer
-record Answers(List<Answer> others, @Nullable MemberStatus atOwnUrl) {
+public record Answers(List<Answer> others, @Nullable MemberStatus atOwnUrl) {
   /// @param status the default instance after a failure
-  record Answer(List<String> urls, MemberStatus status, @Nullable EtcdException failure) {
-    boolean isEtcd() {
+  public record Answer(List<String> urls, MemberStatus status, @Nullable EtcdException failure) {
+    public boolean isEtcd() {
       return failure != null && failure.code() == GrpcCode.UNIMPLEMENTED;
     }
 
@@ -30,7 +30,7 @@ record Answers(List<Answer> others, @Nullable MemberStatus atOwnUrl) {
     }
 
     /// Whether this is the address of one of `members`.
-    boolean isOf(List<ClusterMember> members) {
+    public boolean isOf(List<ClusterMember> members) {
       return Statuses.memberAt(members, urls) != null;
     }
 
@@ -52,7 +52,7 @@ record Answers(List<Answer> others, @Nullable MemberStatus atOwnUrl) {
     }
   }
 
-  Stream<MemberStatus> statuses() {
+  public Stream<MemberStatus> statuses() {
     return others.stream().map(Answer::status);
   }
 
@@ -62,7 +62,7 @@ record Answers(List<Answer> others, @Nullable MemberStatus atOwnUrl) {
     return answer == null ? MemberStatus.getDefaultInstance() : answer.status();
   }
 
-  @Nullable Answer find(Predicate<Answer> condition) {
+  public @Nullable Answer find(Predicate<Answer> condition) {
     return others.stream().filter(condition).findFirst().orElse(null);
   }
 
@@ -77,7 +77,7 @@ record Answers(List<Answer> others, @Nullable MemberStatus atOwnUrl) {
     return without(answer -> answer.status().getIsReadReplica() && !answer.isOf(voters));
   }
 
-  Answers without(Predicate<Answer> condition) {
+  public Answers without(Predicate<Answer> condition) {
     return new Answers(others.stream().filter(condition.negate()).toList(), atOwnUrl);
   }
 

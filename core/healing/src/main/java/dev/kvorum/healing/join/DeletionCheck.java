@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Notices that the database or the WAL was deleted under a running member, and has the member replaced.
 ///
 /// The member serves clients until then. Its open files are correct, and may be the last copy of the data.
-public record DeletionCheck(MemberView local, MemberActions actions, Withdrawal withdrawal) {
+public record DeletionCheck(MemberView local, MemberActions actions, Quarantine quarantine) {
   private static final String NEXT =
       "the member loses its data when it stops. It joins again when the others are a healthy majority."
           + " If they are not, save a snapshot from it now";
@@ -28,7 +28,7 @@ public record DeletionCheck(MemberView local, MemberActions actions, Withdrawal 
   private void check() {
     Path missing = missingPath();
     if (missing != null) {
-      String next = withdrawal.isAlone() ? NEXT_IF_ALONE : NEXT;
+      String next = quarantine.isAlone() ? NEXT_IF_ALONE : NEXT;
       local.healingLog().reportState(HealingStep.DATA_DELETED, "the data at " + missing + " is gone", next);
       if (!local.needsReplacement()) {
         actions.damage().filesDeleted();
@@ -53,6 +53,6 @@ public record DeletionCheck(MemberView local, MemberActions actions, Withdrawal 
 
   private void withdraw() {
     // One command may have deleted the files of several members. All of them must have noticed before one stops.
-    local.loop().schedule(2 * local.electionNanos(), withdrawal::awaitReplacement);
+    local.loop().schedule(2 * local.electionNanos(), quarantine::awaitReplacement);
   }
 }

@@ -11,7 +11,7 @@ import dev.kvorum.state.membership.MembershipView;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Carries out the [DemotionRules] in a running member. Its next [AutoStart] makes it a read replica. Owned by the
+/// Carries out the [DemotionRules] in a running member. Its next start makes it a read replica. Owned by the
 /// apply loop.
 public final class Demotion {
   private final MemberView local;

@@ -9,7 +9,7 @@ import java.util.List;
 /// Decides what a voter does that a command has made a read replica. A pure function.
 ///
 /// Such voters leave one at a time, when all members are healthy, all new voters vote, and one of these leads.
-record DemotionRules(Lineage lineage, ClusterHealth health, long leaderId) {
+public record DemotionRules(Lineage lineage, ClusterHealth health, long leaderId) {
   sealed interface Decision {
     record Wait() implements Decision {}
 
@@ -40,7 +40,7 @@ record DemotionRules(Lineage lineage, ClusterHealth health, long leaderId) {
   }
 
   /// Whether all new voters vote, and one of them leads.
-  static boolean isHandedOver(Lineage lineage, List<ClusterMember> members, long leaderId) {
+  public static boolean isHandedOver(Lineage lineage, List<ClusterMember> members, long leaderId) {
     List<ClusterMember> staying = staying(lineage, members);
     return haveVotes(staying) && staying.stream().anyMatch(member -> member.id() == leaderId);
   }

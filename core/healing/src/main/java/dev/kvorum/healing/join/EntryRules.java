@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 /// @param ownClusterId the cluster that the member's damaged data belongs to, or 0
 /// @param answers the rules drop those of outsiders
 /// @param emptyNanos for how long the [#emptyMembers] have been the same, and no call has been missed
-record EntryRules(
+public record EntryRules(
     MemberConfig config, long id, long ownClusterId, MayFound mayFound, Answers answers, long emptyNanos) {
   /// In election timeouts. A running member calls all its peers once in each.
   static final int CALL_WAIT = 3;
 
   /// The kinds of cluster that the member may take part in founding.
-  enum MayFound {
+  public enum MayFound {
     NONE,
     EMPTY,
     RESTORED,
@@ -38,7 +38,7 @@ record EntryRules(
     }
   }
 
-  sealed interface Decision {
+  public sealed interface Decision {
     /// The member founds a cluster, or is on the list of one.
     record Enter(Origin origin) implements Decision {}
 
@@ -61,7 +61,7 @@ record EntryRules(
     record LookForAddedId(boolean isLeaderless, Obstacle otherwise) implements Decision {}
   }
 
-  EntryRules {
+  public EntryRules {
     answers = withoutFormerMembers(withoutFormerReplicas(answers), config);
   }
 
@@ -93,7 +93,7 @@ record EntryRules(
         : answers.without(a -> !a.isOf(Statuses.members(leader.status())) && !Statuses.mayList(a.status(), ownUrls));
   }
 
-  Decision decide() {
+  public Decision decide() {
     Set<Long> clusters = answers.clusterIds();
     Answers.Answer listing = answers.find(answer -> entryIn(answer.status()) != null);
     if (answers.atOwnUrl() != null && answers.atOwnUrl().getMemberId() != id) {
@@ -189,7 +189,8 @@ record EntryRules(
 
   /// The entry from `etcdctl member add` that this member may take in `cluster`, as etcd does, or null. Without a
   /// leader that is safe only for the second voter, because the first has every committed entry.
-  static Origin.@Nullable Addition addedByOperator(MemberConfig config, RemoteCluster cluster, boolean isLeaderless) {
+  public static Origin.@Nullable Addition addedByOperator(
+      MemberConfig config, RemoteCluster cluster, boolean isLeaderless) {
     ClusterMember own = Statuses.memberAt(cluster.members(), config.advertised().peer());
     if (own != null && !own.isLearner() && config.cluster().isReadReplica()) {
       return null;
@@ -202,7 +203,7 @@ record EntryRules(
 
   /// Why a read replica does not take the entry that an operator has added, or null. With another limit than the other
   /// members, it could apply the additions of learners differently.
-  static @Nullable Obstacle limitObstacle(MemberConfig config, Origin.Addition added, Answers answers) {
+  public static @Nullable Obstacle limitObstacle(MemberConfig config, Origin.Addition added, Answers answers) {
     if (!config.cluster().isReadReplica()) {
       return null;
     }
@@ -218,20 +219,20 @@ record EntryRules(
 
   /// Whether the list of member `source` says nothing about this member's entry, if there is no leader or `source` is a
   /// read replica. A learner can lag, so its list counts only if it shows that the entry has been used.
-  static boolean abstains(MemberConfig config, RemoteCluster cluster, long source) {
+  public static boolean abstains(MemberConfig config, RemoteCluster cluster, long source) {
     ClusterMember own = Statuses.memberAt(cluster.members(), config.advertised().peer());
     return (own == null || !own.isStarted())
         && cluster.members().stream().noneMatch(member -> member.id() == source && !member.isLearner());
   }
 
   /// Equal on members that have the same list and token, and that all restore a backup or all do not.
-  static long foundingHash(MemberConfig config, MayFound mayFound) {
+  public static long foundingHash(MemberConfig config, MayFound mayFound) {
     String settings = listed(config) + (mayFound.restores() ? " restore" : "");
     return MemberIds.ofBootstrap(List.of(settings), config.cluster().token());
   }
 
   /// This member and the listed members that would found the same cluster, in the order of their IDs.
-  static List<ClusterMember> emptyMembers(MemberConfig config, long ownId, MayFound mayFound, Answers answers) {
+  public static List<ClusterMember> emptyMembers(MemberConfig config, long ownId, MayFound mayFound, Answers answers) {
     SortedMap<Long, ClusterMember> byId = new TreeMap<>(Long::compareUnsigned);
     long hash = foundingHash(config, mayFound);
     listed(config).forEach(

@@ -18,18 +18,20 @@ import java.util.List;
 ///
 /// @param database in a directory of its own, on the file system of the data directory
 public record FoundingDraft(Disk disk, MemberConfig config, Path database) {
-  static final String WAL_DRAFT = "restoring";
+  public static final String WAL_DRAFT = "restoring";
 
   public static Origin.Founder founder(MemberConfig config, long id) {
     List<String> urls = config.advertised().peer().stream().sorted().toList();
     return new Origin.Founder(id, List.of(ClusterMember.voter(id, urls).withAttributes(config.name(), List.of())));
   }
 
-  /// Gives the database its members and its revision, durably. All earlier revisions are compacted.
+  /// Gives the database its members and its revision, durably. All earlier revisions are compacted, and the
+  /// alarms end.
   public void seal(Origin.Founder founder, long revision) throws IOException {
     FoundingLog log = new FoundingLog(founder);
     try (Refounding state = Refounding.begin(disk, database, BoltOptions.defaults())) {
       state.members(founder.members());
+      state.clearAlarms();
       state.skipTo(revision);
       state.position(log.index(), log.term());
       state.commit();
@@ -62,7 +64,7 @@ public record FoundingDraft(Disk disk, MemberConfig config, Path database) {
     disk.deleteTree(walDraft);
   }
 
-  void deleteDatabase() throws IOException {
+  public void deleteDatabase() throws IOException {
     disk.deleteTree(config.snapDir());
     disk.createDirectories(config.snapDir());
     disk.delete(config.checksumFile());

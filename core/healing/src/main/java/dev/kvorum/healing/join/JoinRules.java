@@ -15,13 +15,19 @@ import org.jspecify.annotations.Nullable;
 /// @param config the leader's
 /// @param health as the leader knows it
 /// @param databaseBytes the size of the leader's database
-record JoinRules(MemberConfig config, ClusterHealth health, long databaseBytes, JoinRequest request) {
+/// @param stalled see [StalledJoiners]; null if there is none
+record JoinRules(
+    MemberConfig config, ClusterHealth health, long databaseBytes, JoinRequest request,
+    @Nullable ClusterMember stalled) {
   /// The last three need equal hashes on the [#witnesses] first.
   sealed interface Decision {
     record Refuse(Obstacle obstacle) implements Decision {}
 
     /// The request is repeated, and has been carried out.
     record Done() implements Decision {}
+
+    /// The learner makes way for the caller.
+    record RemoveStalled(ClusterMember learner) implements Decision {}
 
     /// The caller has only asked whether it would be replaced.
     record Confirm() implements Decision {}
@@ -41,6 +47,8 @@ record JoinRules(MemberConfig config, ClusterHealth health, long databaseBytes, 
     Obstacle obstacle = obstacle();
     if (obstacle != null) {
       return new Decision.Refuse(obstacle);
+    } else if (isAddition && stalled != null && !stalled.equals(atCallersUrl())) {
+      return new Decision.RemoveStalled(stalled);
     } else if (!isPromotion()) {
       return isAddition ? new Decision.AddLearner(atCallersUrl()) : new Decision.Confirm();
     }
@@ -120,7 +128,7 @@ record JoinRules(MemberConfig config, ClusterHealth health, long databaseBytes, 
     if (request.getIsReadReplica() && !request.getIsDemoted() && old != null && !old.isLearner()) {
       return Obstacles.voterAtUrl(old);
     }
-    List<ClusterMember> others = members().stream().filter(member -> !member.equals(old)).toList();
+    List<ClusterMember> others = members().stream().filter(each -> !each.equals(old) && !each.equals(stalled)).toList();
     for (ClusterMember other : others) {
       if (other.name().equals(request.getName())) {
         return Obstacles.nameTaken(other);
@@ -133,7 +141,7 @@ record JoinRules(MemberConfig config, ClusterHealth health, long databaseBytes, 
     if (limit != null) {
       return limit;
     }
-    return request.getFreeBytes() < databaseBytes ? Obstacles.noRoom() : null;
+    return request.getFreeBytes() < databaseBytes ? Obstacles.noRoom(databaseBytes, SetAside.walBytes(config)) : null;
   }
 
   /// An entry from an operator does not count if the process at its URL asks to join under another ID. Two such

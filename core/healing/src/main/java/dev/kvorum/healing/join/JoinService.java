@@ -26,13 +26,14 @@ import org.jspecify.annotations.Nullable;
 /// The leader's side of joining. It works on one request at a time, and the caller polls for the result, because the
 /// comparison of a large store takes minutes. Owned by the apply loop.
 public final class JoinService {
-  static final PeerMethod<JoinRequest, JoinResponse> JOIN =
+  public static final PeerMethod<JoinRequest, JoinResponse> JOIN =
       new PeerMethod<>("join", JoinRequest.parser(), JoinResponse.parser());
 
   private final MemberView local;
   private final MemberActions actions;
   private final HealthReader health;
   private final AgreementCheck agreement;
+  private final StalledJoiners stalled;
   private final Map<RequestKey, JoinResponse> results = new HashMap<>();
 
   private @Nullable JoinRequest current;
@@ -46,14 +47,15 @@ public final class JoinService {
     }
   }
 
-  public JoinService(MemberView local, MemberActions actions, HealthReader health) {
+  public JoinService(MemberView local, MemberActions actions, HealthReader health, Roles roles) {
     this.local = local;
     this.actions = actions;
     this.health = health;
     this.agreement = new AgreementCheck(local);
+    this.stalled = new StalledJoiners(local, roles);
   }
 
-  static JoinRequest request(MemberConfig config, JoinRequest.Kind kind, long memberId, long freeBytes) {
+  public static JoinRequest request(MemberConfig config, JoinRequest.Kind kind, long memberId, long freeBytes) {
     return JoinRequest.newBuilder()
         .setKind(kind)
         .setMemberId(memberId)
@@ -104,7 +106,7 @@ public final class JoinService {
   }
 
   private JoinRules rules(ClusterHealth now, JoinRequest request) {
-    return new JoinRules(local.config(), now, local.state().backendSize().bytes(), request);
+    return new JoinRules(local.config(), now, local.state().backendSize().bytes(), request, stalled.find(now));
   }
 
   /// A decision that needs equal hashes is made again after the comparison, which takes time. A read replica needs no
@@ -113,7 +115,7 @@ public final class JoinService {
     Decision decision = first.decide();
     if (decision instanceof Decision.Refuse || decision instanceof Decision.Done) {
       act(first);
-    } else if (first.request().getIsReadReplica()) {
+    } else if (first.request().getIsReadReplica() || decision instanceof Decision.RemoveStalled) {
       actIfUnchanged(first, health.now());
     } else {
       agreement.run(first, () -> health.refresh(now -> actIfUnchanged(first, now)), this::refuse);
@@ -134,6 +136,7 @@ public final class JoinService {
       case Decision.Done() -> grant();
       case Decision.Confirm() -> grant();
       case Decision.AddLearner addition -> replace(addition.replaced(), rules.request());
+      case Decision.RemoveStalled(ClusterMember learner) -> removeStalled(learner);
       case Decision.Promote(ClusterMember learner) -> promote(learner);
     }
   }
@@ -141,6 +144,9 @@ public final class JoinService {
   private void replace(@Nullable ClusterMember old, JoinRequest request) {
     ClusterMember learner = ClusterMember.learner(request.getMemberId(), request.getPeerUrlsList());
     Runnable add = () -> change(MembershipChange.add(0, learner), this::grant);
+    if (!request.getIsReadReplica()) {
+      stalled.added(learner.id());
+    }
     if (old == null) {
       add.run();
       return;
@@ -159,6 +165,19 @@ public final class JoinService {
               "it is added as learner " + MemberIds.toHex(learner.id()));
           // Raft drops a change while it has not heard that the last one is applied.
           local.loop().schedule(local.config().raft().tickNanos(), add);
+        });
+  }
+
+  /// The caller then asks again.
+  private void removeStalled(ClusterMember learner) {
+    change(
+        MembershipChange.remove(0, learner.id()),
+        () -> {
+          local.healingLog().report(
+              HealingStep.MEMBER_REMOVED,
+              learner.describe() + " has stopped answering while it joined, and another member waits",
+              "it joins again under a new ID when it returns");
+          finish(JoinResponse.getDefaultInstance());
         });
   }
 

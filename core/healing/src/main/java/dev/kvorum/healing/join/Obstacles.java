@@ -1,6 +1,7 @@
 package dev.kvorum.healing.join;
 
 import dev.kvorum.api.healingpb.Obstacle;
+import dev.kvorum.env.ByteSize;
 import dev.kvorum.env.GoDuration;
 import dev.kvorum.member.bootstrap.DamageRemedy;
 import dev.kvorum.member.config.MemberConfig;
@@ -10,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// Every reason for which a member waits, with what happens next or what an operator must do.
-final class Obstacles {
+public final class Obstacles {
   private static final String RETRY = "the member tries again";
   private static final String RECOVER =
       "the member waits for the others. If a majority is lost, " + DamageRemedy.RECOVERY;
@@ -23,11 +24,11 @@ final class Obstacles {
 
   private Obstacles() {}
 
-  static Obstacle of(String why, String next) {
+  public static Obstacle of(String why, String next) {
     return Obstacle.newBuilder().setWhy(why).setNext(next).build();
   }
 
-  static Obstacle temporary(String why) {
+  public static Obstacle temporary(String why) {
     return of(why, RETRY);
   }
 
@@ -64,7 +65,7 @@ final class Obstacles {
     return of("no other member leads the cluster", RECOVER);
   }
 
-  static Obstacle diskFailure(IOException cause) {
+  public static Obstacle diskFailure(IOException cause) {
     return of("cannot use the data directory: " + cause.getMessage(), "free some space, or replace the disk");
   }
 
@@ -111,6 +112,24 @@ final class Obstacles {
     return of(
         "this member has replaced its data less than " + GoDuration.format(nanos) + " ago",
         "the member tries again after that time. Check the disk");
+  }
+
+  public static Obstacle replacedWithoutFlag(String replacement) {
+    return of(
+        replacement + ", and this member has the old data",
+        "start this member with --self-heal and --cluster-commands. It then sets its data aside, and joins");
+  }
+
+  public static Obstacle replacedWithOtherToken(String replacement) {
+    return of(
+        replacement + ", which has another --initial-cluster-token than this member",
+        "start this member with the token of the other members. It then sets its data aside, and joins");
+  }
+
+  public static Obstacle replacedAfterRemoval(String replacement) {
+    return of(
+        replacement + ", and does not expect this member, for example because it was removed",
+        "disable this member. To add it to that cluster, start it on an empty data directory");
   }
 
   // ---- Found by either side ----
@@ -218,9 +237,10 @@ final class Obstacles {
             + " leads. Then " + DamageRemedy.RECOVERY);
   }
 
-  static Obstacle noRoom() {
+  static Obstacle noRoom(long databaseBytes, long walBytes) {
     return of(
-        "the disk has no room for a new WAL and a copy of the database beside the damaged data",
+        "the disk has no room for a new WAL of " + ByteSize.text(walBytes) + " and a copy of the database of "
+            + ByteSize.text(databaseBytes) + " beside the old data",
         "free some space, or enlarge the volume");
   }
 

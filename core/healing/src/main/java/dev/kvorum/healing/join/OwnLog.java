@@ -25,11 +25,11 @@ import java.util.stream.Stream;
 /// @param removedIds includes removals that are committed and not applied yet
 /// @param isOnlyVoter and no change of the members waits in the log
 /// @param formerAddresses see [StaleList#read]
-record OwnLog(
+public record OwnLog(
     long clusterId, long memberId, LogOutline outline, boolean hasSnapshot, List<ClusterMember> members,
     List<Long> removedIds, boolean isOnlyVoter, List<List<String>> formerAddresses) {
 
-  static OwnLog of(Bootstrap boot, Disk disk, MemberConfig config) throws IOException {
+  public static OwnLog of(Bootstrap boot, Disk disk, MemberConfig config) throws IOException {
     MemoryLog log = boot.log();
     MembershipView membership = boot.machine().membership().view();
     long applied = boot.machine().backend().committedIndex();
@@ -53,7 +53,7 @@ record OwnLog(
         new StaleList(disk, config).read(membership.members()));
   }
 
-  boolean isVoter() {
+  public boolean isVoter() {
     return voters().stream().anyMatch(member -> member.id() == memberId);
   }
 
@@ -71,7 +71,7 @@ record OwnLog(
   }
 
   /// Whether another member has seen more of this log than there is. That shows a copy that keeps creation times.
-  boolean isRolledBack(Answers answers) {
+  public boolean isRolledBack(Answers answers) {
     return answers.statuses()
         .anyMatch(status -> status.getClusterId() == clusterId && status.getCallerAppliedIndex() > lastIndex());
   }

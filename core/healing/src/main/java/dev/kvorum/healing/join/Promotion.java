@@ -11,7 +11,7 @@ import dev.kvorum.state.membership.ClusterMember;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Follows a member from its [AutoStart] until it is a ready voter. A read replica asks to become one only
+/// Follows a member from its start until it is a ready voter. A read replica asks to become one only
 /// when its [Roles] change. Owned by the apply loop.
 public final class Promotion {
   private static final Logger LOG = LoggerFactory.getLogger(Promotion.class);

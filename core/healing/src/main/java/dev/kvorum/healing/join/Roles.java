@@ -2,8 +2,8 @@ package dev.kvorum.healing.join;
 
 import dev.kvorum.api.healingpb.Lineage;
 import dev.kvorum.api.healingpb.Machine;
-import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.state.membership.MemberIds;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
@@ -20,11 +20,11 @@ public record Roles(MemberConfig flags, Supplier<Lineage> source) {
   }
 
   /// The default instance if there is none.
-  Lineage lineage() {
+  public Lineage lineage() {
     return source.get();
   }
 
-  boolean isReplica() {
+  public boolean isReplica() {
     return isReplica(lineage(), flags.advertised().peer(), flags.cluster().isReadReplica());
   }
 
@@ -34,18 +34,23 @@ public record Roles(MemberConfig flags, Supplier<Lineage> source) {
   }
 
   /// Whether a command has made the member a read replica, so that it has to give up a vote if it has one.
-  boolean isDemoted() {
+  public boolean isDemoted() {
     Machine machine = machineAt(lineage(), flags.advertised().peer());
     return machine != null && !machine.getIsVoter() && isReplica();
   }
 
-  MemberConfig config(boolean isReadReplica) {
+  public MemberConfig config(boolean isReadReplica) {
     return flags.withCluster(cluster -> cluster.withReadReplica(isReadReplica));
   }
 
   /// Whether a successor has replaced that cluster.
-  boolean isReplaced(long clusterId) {
+  public boolean isReplaced(long clusterId) {
     return lineage().getAncestorIdsList().contains(clusterId);
+  }
+
+  public String describeReplacement(long clusterId) {
+    return "cluster " + MemberIds.toHex(clusterId) + " has been replaced by cluster "
+        + MemberIds.toHex(lineage().getClusterId());
   }
 
   public static @Nullable Machine machineAt(Lineage lineage, List<String> peerUrls) {
@@ -53,10 +58,5 @@ public record Roles(MemberConfig flags, Supplier<Lineage> source) {
         .filter(machine -> !Collections.disjoint(machine.getPeerUrlsList(), peerUrls))
         .findFirst()
         .orElse(null);
-  }
-
-  MemberStatus.Builder addTo(MemberStatus.Builder status) {
-    Lineage lineage = lineage();
-    return lineage.getPlanId() == 0 ? status : status.setLineage(lineage);
   }
 }

@@ -49,7 +49,7 @@ public final class SetAside {
   }
 
   /// Why no data may be set aside now, or null.
-  @Nullable Obstacle obstacle() throws IOException {
+  public @Nullable Obstacle obstacle() throws IOException {
     List<String> entries = completeEntries().stream().filter(entry -> !entry.endsWith(PLANNED)).toList();
     if (entries.size() >= config.healing().setAsideMax()) {
       return Obstacles.setAsideLimit(root, entries.size());
@@ -74,15 +74,23 @@ public final class SetAside {
 
   /// The space for a new database, beside the old data and a new WAL with its spare segment.
   public long freeBytes() {
-    long walBytes = 2 * config.log().wal().segmentBytes();
-    boolean walFits = !disk.isDirectory(config.walDir()) || disk.freeBytes(config.walDir()) >= walBytes;
-    return walFits ? Math.max(0, disk.freeBytes(config.dataDir()) - walBytes) : 0;
+    return Math.max(0, diskFreeBytes() - walBytes(config));
+  }
+
+  /// The space of the data directory, or that of the WAL directory if a new WAL does not fit there.
+  public long diskFreeBytes() {
+    long besideWal = disk.isDirectory(config.walDir()) ? disk.freeBytes(config.walDir()) : Long.MAX_VALUE;
+    return besideWal < walBytes(config) ? besideWal : disk.freeBytes(config.dataDir());
+  }
+
+  public static long walBytes(MemberConfig config) {
+    return 2 * config.log().wal().segmentBytes();
   }
 
   /// Moves the data. The member directory goes last, so that its marker makes the next start finish the move.
   ///
   /// @return where the data is now
-  Path move() throws IOException {
+  public Path move() throws IOException {
     return move("");
   }
 

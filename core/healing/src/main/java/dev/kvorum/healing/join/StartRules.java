@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 /// @param answers the rules drop those of [outsiders][#isOutsider]
 /// @param waitedNanos since the member first asked the others
 /// @param completeNanos for how long [#haveAllToldTheirLogs] has been true
-record StartRules(
+public record StartRules(
     MemberConfig config, OwnLog own, boolean isCopy, Answers answers, long waitedNanos, long completeNanos) {
   /// In election timeouts.
   private static final int ELECTION_WAIT = 10;
   private static final Decision RESTORED =
       new Decision.Outdated("it is a restored snapshot, while the other members continue their cluster");
 
-  sealed interface Decision {
+  public sealed interface Decision {
     record Start(Startup.Check check) implements Decision {}
 
     /// The member asks again.
@@ -36,9 +36,12 @@ record StartRules(
 
     /// The data must not be used.
     record Outdated(String why) implements Decision {}
+
+    /// The member was removed before it had a vote. See [StalledJoiners].
+    record JoinAgain() implements Decision {}
   }
 
-  StartRules {
+  public StartRules {
     answers = withoutOutsiders(config, own, answers);
   }
 
@@ -48,7 +51,7 @@ record StartRules(
 
   /// Whether `answer` comes from a cluster that cannot compete with this member's. That is a read replica that a
   /// restore of the voters has left behind, or a listed machine that serves another cluster since its removal.
-  static boolean isOutsider(MemberConfig config, OwnLog own, Answers.Answer answer) {
+  public static boolean isOutsider(MemberConfig config, OwnLog own, Answers.Answer answer) {
     MemberStatus status = answer.status();
     boolean isOtherCluster = status.getClusterId() != 0 && status.getClusterId() != own.clusterId();
     if (isOtherCluster && status.getIsReadReplica()) {
@@ -61,7 +64,7 @@ record StartRules(
         && !Statuses.mayList(status, config.advertised().peer());
   }
 
-  Decision decide() {
+  public Decision decide() {
     Answers.Answer leader = answers.find(answer -> isLeaderOf(own.clusterId(), answer.status()));
     List<ClusterMember> members = leader == null ? own.members() : Statuses.members(leader.status());
     Answers.Answer etcd = answers.etcdAmong(members);
@@ -75,7 +78,7 @@ record StartRules(
     return leader == null ? withoutLeader() : withLeader(leader.status());
   }
 
-  static boolean isLeaderOf(long clusterId, MemberStatus status) {
+  public static boolean isLeaderOf(long clusterId, MemberStatus status) {
     return status.hasRecord() && status.getClusterId() == clusterId;
   }
 
@@ -95,6 +98,8 @@ record StartRules(
       return new Decision.Wait(Obstacles.removedLeader(answers.describe()));
     } else if (record.getIsRemoved() && listed == null && isCopy) {
       return new Decision.Wait(Obstacles.removedCopy()); // it has forgotten its votes, so it must send nothing
+    } else if (record.getIsRemoved() && listed == null && wasJoining()) {
+      return new Decision.JoinAgain();
     } else if (record.getIsRemoved()) {
       // Without a successor, an operator has removed the member. It starts, hears of that, and stops.
       return listed == null
@@ -115,6 +120,14 @@ record StartRules(
     return conflict == null
         ? new Decision.Start(Startup.Check.SETTLED)
         : new Decision.Outdated("the leader continues another history, from older copies of the volumes: " + conflict);
+  }
+
+  /// A member that has logged its own removal was within reach, so an operator has removed it.
+  private boolean wasJoining() {
+    return config.healing().selfHeal()
+        && !config.cluster().isReadReplica()
+        && !own.isVoter()
+        && !own.removedIds().contains(own.memberId());
   }
 
   private Decision withoutLeader() {
@@ -166,7 +179,7 @@ record StartRules(
   }
 
   /// Listed members count too, because a copy may be older than their addition. An older Kvorum tells no log.
-  static boolean haveAllToldTheirLogs(MemberConfig config, OwnLog own, Answers answers) {
+  public static boolean haveAllToldTheirLogs(MemberConfig config, OwnLog own, Answers answers) {
     return counted(own, withoutOutsiders(config, own, answers)).statuses()
         .allMatch(status -> status.getClusterId() == own.clusterId() && (status.hasLog() || status.getIsCopy()));
   }

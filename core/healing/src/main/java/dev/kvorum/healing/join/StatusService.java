@@ -17,15 +17,15 @@ import java.util.function.Consumer;
 public final class StatusService {
   private final MemberView local;
   private final OwnOutline outline;
-  private final Roles roles;
+  private final StartStatus start;
 
   /// The fields that never change.
   private final MemberStatus fixed;
 
-  public StatusService(MemberView local, OwnOutline outline, Roles roles) {
+  public StatusService(MemberView local, OwnOutline outline, StartStatus start) {
     this.local = local;
     this.outline = outline;
-    this.roles = roles;
+    this.start = start;
     this.fixed = Statuses.of(local.config(), MemberStatus.Phase.RUNNING).build();
   }
 
@@ -85,9 +85,9 @@ public final class StatusService {
   }
 
   private MemberStatus.Builder status() {
-    boolean isReadReplica = local.isReadReplica() && roles.isReplica();
+    boolean isReadReplica = local.isReadReplica() && start.roles().isReplica();
     MemberStatus.Builder status =
-        roles.addTo(fixed.toBuilder())
+        start.addTo(fixed.toBuilder())
             .setClusterId(local.clusterId())
             .setMemberId(local.memberId())
             .setIsDamaged(local.needsReplacement())

@@ -6,11 +6,16 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.state.membership.ClusterMember;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Conversions to and from [MemberStatus].
 public final class Statuses {
   private Statuses() {}
+
+  public static MemberStatus.Builder of(MemberConfig config, StartState state) {
+    return of(config, Objects.requireNonNull(state.phase()));
+  }
 
   static MemberStatus.Builder of(MemberConfig config, MemberStatus.Phase phase) {
     return MemberStatus.newBuilder()
@@ -31,7 +36,7 @@ public final class Statuses {
         .build();
   }
 
-  static List<ClusterMember> members(MemberStatus status) {
+  public static List<ClusterMember> members(MemberStatus status) {
     return status.getMembersList().stream().map(Statuses::member).toList();
   }
 

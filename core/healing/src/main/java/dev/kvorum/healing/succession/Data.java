@@ -7,10 +7,15 @@ import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.healing.join.Statuses;
 import dev.kvorum.healing.log.LogOutlines;
 import dev.kvorum.member.MemberView;
+import dev.kvorum.member.apply.AppliedState;
 import dev.kvorum.member.bootstrap.Bootstrap;
 import dev.kvorum.member.peer.PeerState;
 import dev.kvorum.state.StateMachine;
+import dev.kvorum.state.alarm.AlarmMember;
+import dev.kvorum.state.alarm.AlarmType;
 import dev.kvorum.state.auth.AuthView;
+import dev.kvorum.state.keys.KeyRange;
+import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MembershipView;
 import java.io.IOException;
@@ -32,6 +37,15 @@ sealed interface Data {
     return null;
   }
 
+  /// The memory that the member's keys and leases take now.
+  default long keyBytes() {
+    return 0;
+  }
+
+  default boolean hasLeader() {
+    return false;
+  }
+
   /// Whether Raft has a connection to the member at that address.
   default boolean isConnectedTo(List<String> peerUrls) {
     return false;
@@ -49,6 +63,12 @@ sealed interface Data {
     return members.members().stream().map(Statuses::listed).toList();
   }
 
+  private static MemberState.Builder addContent(
+      MemberState.Builder state, KvView keys, int leases, List<AlarmMember> alarms, MembershipView members) {
+    alarms.forEach(alarm -> state.addAlarmsBuilder().setMemberId(alarm.memberId()).setType(alarm.type().number()));
+    return state.setKeys(keys.count(KeyRange.all(), 0)).setLeases(leases).addAllRemovedIds(members.removedIds());
+  }
+
   record Opening() implements Data {
     @Override
     public MemberState.Builder describe(MemberState.Builder state) {
@@ -57,12 +77,12 @@ sealed interface Data {
   }
 
   /// The member takes no part in Raft, so its data does not change.
-  record AtRest(MemberState facts, @Nullable AuthView rights) implements Data {
+  record AtRest(MemberState facts, @Nullable AuthView rights, long keyBytes) implements Data {
     /// @param boot null without usable data
     static AtRest of(@Nullable Bootstrap boot, MemberState.Phase phase) throws IOException {
       MemberState.Builder facts = MemberState.newBuilder().setPhase(phase);
       if (boot == null) {
-        return new AtRest(facts.build(), null);
+        return new AtRest(facts.build(), null, 0);
       }
       StateMachine machine = boot.machine();
       facts.setClusterId(boot.clusterId())
@@ -72,7 +92,13 @@ sealed interface Data {
           .addAllMembers(listed(machine.membership().view()))
           .setAuthVersion(versionOf(machine.auth().view()))
           .setDatabaseBytes(machine.backend().size().bytes());
-      return new AtRest(facts.build(), rightsOf(boot.memberId(), machine.membership().view(), machine.auth().view()));
+      MembershipView members = machine.membership().view();
+      try (KvView keys = machine.view()) {
+        addContent(facts, keys, machine.leases().count(), machine.alarms().get(AlarmType.NONE), members);
+      }
+      boolean staysOpen = phase != MemberState.Phase.PLEDGED;
+      long keyBytes = staysOpen ? machine.keys().heapBytes() + machine.leases().heapBytes() : 0;
+      return new AtRest(facts.build(), rightsOf(boot.memberId(), members, machine.auth().view()), keyBytes);
     }
 
     @Override
@@ -101,12 +127,18 @@ sealed interface Data {
     }
 
     /// A learner has no election timeout, and can remember a leader that is gone.
-    private boolean hasLeader() {
+    @Override
+    public boolean hasLeader() {
       long leader = local.raft().lead();
       boolean isVoter = local.state().membership().isVoter(local.memberId());
       PeerState peer = local.peers().of(leader);
       MemberStatus status = peer.link().isUp() ? peer.status() : null;
       return leader != 0 && (isVoter || (status != null && status.getIsLeader()));
+    }
+
+    @Override
+    public long keyBytes() {
+      return local.storage().keyBytes();
     }
 
     @Override
@@ -117,6 +149,12 @@ sealed interface Data {
 
     @Override
     public void complete(MemberState.Builder state, Consumer<MemberState> then) {
+      AppliedState applied = local.state();
+      try (KvView keys = applied.view()) {
+        addContent(state, keys, applied.leaseCount(), applied.alarms(), applied.membership());
+      } catch (EtcdException stopped) {
+        // the state tells that by its phase
+      }
       local.readLog(log -> then.accept(state.setLog(LogOutlines.of(log, List.of(), appliedAtStart)).build()));
     }
 

@@ -1,10 +1,7 @@
 package dev.kvorum.healing.succession;
 
 import dev.kvorum.api.healingpb.Plan;
-import dev.kvorum.bolt.Bolt;
 import dev.kvorum.bolt.BoltOptions;
-import dev.kvorum.bolt.Checker;
-import dev.kvorum.bolt.ReadTx;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.World;
@@ -80,29 +77,10 @@ record Draft(World world, MemberConfig config) {
 
   /// Applies the whole log. An entry at its end may have been acknowledged, although this member has not heard so.
   void apply(Plan plan, Tail tail) throws IOException {
-    try (StateMachine machine = open(plan, tail.options().withBolt(BoltOptions.defaults().withNoSync(true)))) {
+    StateOptions options = tail.options().withBolt(BoltOptions.defaults().withNoSync(true));
+    try (StateMachine machine = StateMachine.open(disk(), database(plan), options, world.loops().workers())) {
       DryRun.play(machine, tail.entries());
       machine.keys().committed(machine.backend().write(machine.backend().take()));
-    }
-  }
-
-  private StateMachine open(Plan plan, StateOptions options) throws IOException {
-    return StateMachine.open(disk(), database(plan), options, world.loops().workers());
-  }
-
-  /// Checks every page, and that a member could load the database.
-  ///
-  /// @return its revision
-  long verify(Plan plan) throws IOException {
-    try (Bolt bolt = Bolt.open(disk(), database(plan), BoltOptions.reading());
-        ReadTx tx = bolt.beginRead()) {
-      List<String> findings = Checker.findings(tx);
-      if (!findings.isEmpty()) {
-        throw new IOException("the database is damaged: " + findings.getFirst());
-      }
-    }
-    try (StateMachine machine = open(plan, StateOptions.defaults().withBolt(BoltOptions.reading()))) {
-      return machine.keys().currentRevision();
     }
   }
 

@@ -2,29 +2,100 @@ package dev.kvorum.healing.succession;
 
 import dev.kvorum.api.clusterpb.ClusterCommand;
 import dev.kvorum.api.healingpb.Lineage;
+import dev.kvorum.api.healingpb.ListedMember;
 import dev.kvorum.api.healingpb.Machine;
 import dev.kvorum.api.healingpb.MemberState;
 import dev.kvorum.api.healingpb.Plan;
 import dev.kvorum.healing.join.Roles;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Orders [Lineage]s. Pure functions. The default instance stands for no lineage.
+/// Orders and merges [Lineage]s. Pure functions. The default instance stands for no lineage.
 final class Lineages {
   private static final Comparator<Lineage> WITHIN_CLUSTER =
       Comparator.comparingLong(Lineage::getVersion)
           .thenComparingLong(Lineage::getPlanId)
           .thenComparing(Lineage::getIsReported);
+  private static final Comparator<Lineage> BY_FOUNDING =
+      Comparator.comparingLong(Lineages::foundedAtMillis).thenComparingLong(Lineage::getClusterId);
 
   private Lineages() {}
 
-  /// Two successors of one cluster have no order.
+  /// Of two successors of one cluster, the one that was planned later counts. Its plan has announced that the writes
+  /// of the absent members are lost. Unrelated clusters have no order.
   static boolean isLater(Lineage one, Lineage other) {
-    return one.getClusterId() == other.getClusterId()
-        ? WITHIN_CLUSTER.compare(one, other) > 0
-        : one.getAncestorIdsList().contains(other.getClusterId());
+    if (one.getClusterId() == other.getClusterId()) {
+      return WITHIN_CLUSTER.compare(one, other) > 0;
+    }
+    boolean descends = one.getAncestorIdsList().contains(other.getClusterId());
+    boolean precedes = other.getAncestorIdsList().contains(one.getClusterId());
+    return descends != precedes ? descends : areRelated(one, other) && BY_FOUNDING.compare(one, other) > 0;
+  }
+
+  static long foundedAtMillis(Lineage lineage) {
+    return lineage.getFoundedAtMillis() != 0 ? lineage.getFoundedAtMillis() : lineage.getPlannedAtMillis();
+  }
+
+  static boolean areRelated(Lineage one, Lineage other) {
+    return !Collections.disjoint(clusterIds(one), clusterIds(other));
+  }
+
+  /// The later of two related lineages. The clusters of the other one become its ancestors, so their members stop.
+  static Lineage merge(Lineage own, Lineage heard) {
+    Lineage later = isLater(heard, own) ? heard : own;
+    Lineage earlier = isLater(heard, own) ? own : heard;
+    List<Long> ancestors = new ArrayList<>(later.getAncestorIdsList());
+    List<Long> unknown = new ArrayList<>();
+    for (long id : clusterIds(earlier)) {
+      if (ancestors.contains(id)) {
+        ancestors.addAll(ancestors.indexOf(id), unknown);
+        unknown.clear();
+      } else if (id != later.getClusterId()) {
+        unknown.add(id); // those after the last common one are so old that a plan has dropped them
+      }
+    }
+    return later.toBuilder()
+        .clearAncestorIds()
+        .addAllAncestorIds(ancestors)
+        .setRevision(Math.max(own.getRevision(), heard.getRevision()))
+        .build();
+  }
+
+  /// What `member` follows after it has heard of a lineage.
+  ///
+  /// @param own what it has followed so far
+  static Lineage afterHearing(Lineage own, Lineage heard, MemberState member) {
+    if (heard.getPlanId() == 0) {
+      return own;
+    }
+    boolean hasAddress = Roles.machineAt(heard, member.getPeerUrlsList()) != null;
+    boolean isListed = hasAddress && heard.getTokenHash() == member.getTokenHash();
+    if (own.getClusterId() == 0) {
+      return isListed ? heard : own;
+    }
+    // Another token spares only a cluster that an operator has made by hand, and that has no lineage therefore.
+    boolean isConcerned =
+        heard.getClusterId() == own.getClusterId()
+            || isListed
+            || (hasAddress && own.getPlanId() != 0)
+            || hasListedPeer(heard, member);
+    return isConcerned && areRelated(own, heard) ? merge(own, heard) : own;
+  }
+
+  /// Whether `member` is at its own address, and in one cluster with a machine of the lineage. Its token then does not
+  /// matter. A clone has another address, or no such peer.
+  private static boolean hasListedPeer(Lineage lineage, MemberState member) {
+    List<List<String>> others =
+        member.getMembersList().stream()
+            .<List<String>>map(ListedMember::getPeerUrlsList)
+            .filter(urls -> Collections.disjoint(urls, member.getPeerUrlsList()))
+            .toList();
+    return others.size() < member.getMembersCount()
+        && others.stream().anyMatch(urls -> Roles.machineAt(lineage, urls) != null);
   }
 
   /// The member's lineage, or that of a cluster which has seen no command.
@@ -32,16 +103,6 @@ final class Lineages {
     return member.getLineage().getPlanId() != 0
         ? member.getLineage()
         : Lineage.newBuilder().setClusterId(member.getClusterId()).build();
-  }
-
-  /// Whether `member` takes `heard` for its lineage. A clone has another address, and a stranger another token.
-  static boolean concerns(Lineage heard, MemberState member) {
-    Lineage own = of(member);
-    boolean isListed =
-        heard.getTokenHash() == member.getTokenHash() && Roles.machineAt(heard, member.getPeerUrlsList()) != null;
-    return heard.getPlanId() != 0
-        && (own.getClusterId() == 0 || isLater(heard, own))
-        && (isListed || heard.getClusterId() == own.getClusterId());
   }
 
   /// The cluster and its ancestors, the latest first.

@@ -2,12 +2,18 @@ package dev.kvorum.healing.succession;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kvorum.api.healingpb.Lineage;
+import dev.kvorum.api.healingpb.MemberSettings;
 import dev.kvorum.api.healingpb.MemberState;
+import dev.kvorum.api.healingpb.Obstacle;
 import dev.kvorum.api.healingpb.Plan;
 import dev.kvorum.api.healingpb.StoredSuccession;
+import dev.kvorum.api.healingpb.WriteCheck;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.World;
+import dev.kvorum.healing.join.Roles;
 import dev.kvorum.healing.join.SetAside;
+import dev.kvorum.healing.join.StartState;
+import dev.kvorum.healing.join.StartStatus;
 import dev.kvorum.member.bootstrap.Bootstrap;
 import dev.kvorum.member.bootstrap.CheckedFile;
 import dev.kvorum.member.config.MemberConfig;
@@ -15,6 +21,7 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +37,9 @@ final class OwnState {
   private final World world;
   private final MemberConfig config;
   private final CheckedFile file;
-  private final MemberState settings;
+  private final MemberState fixed;
+  private final KnownMembers known;
+  private final StartStatus status;
   /// The pledge, or a plan that waits for the owner.
   private final AtomicReference<Plan> held = new AtomicReference<>(NO_PLAN);
   private final AtomicReference<Lineage> heard = new AtomicReference<>(Lineage.getDefaultInstance());
@@ -38,15 +47,20 @@ final class OwnState {
   private volatile Data data = new Data.Opening();
   private volatile Failure failure = new Failure(0, "");
   private volatile String activity = "";
-  private volatile long freeBytes;
+  private volatile long diskFreeBytes;
+  private volatile WriteCheck writeCheck = WriteCheck.getDefaultInstance();
 
   private record Failure(long planId, String why) {}
 
-  OwnState(World world, MemberConfig config, boolean hasBackup) {
+  /// @param keyBytesMax the memory that this member has for keys and leases
+  /// @param onState hears each state that the member enters
+  OwnState(World world, MemberConfig config, MemberSettings settings, long keyBytesMax, Consumer<StartState> onState) {
     this.world = world;
     this.config = config;
     this.file = new CheckedFile(world.disk(), config.successionFile());
-    this.settings =
+    this.known = new KnownMembers(new CheckedFile(world.disk(), config.knownMembersFile()));
+    this.status = new StartStatus(new Roles(config, this::lineage), settings, onState);
+    this.fixed =
         MemberState.newBuilder()
             .setRunId(world.random().nextLong())
             .setName(config.name())
@@ -54,8 +68,12 @@ final class OwnState {
             .setTokenHash(config.cluster().tokenHash())
             .setHasReplicaFlag(config.cluster().isReadReplica())
             .setHasForceFlag(config.cluster().forceNew())
-            .setHasBackup(hasBackup)
+            .setHasBackup(settings.getBackupUrlHash() != 0)
             .setLearnersMax(config.cluster().learnersMax())
+            .setSettings(settings)
+            .setKeyBytesMax(keyBytesMax)
+            .setQuotaBytes(config.backend().quotaBytes())
+            .setWalBytes(SetAside.walBytes(config))
             .build();
   }
 
@@ -63,6 +81,14 @@ final class OwnState {
 
   Lineage lineage() {
     return stored.getLineage();
+  }
+
+  StartStatus status() {
+    return status;
+  }
+
+  long keyBytesMax() {
+    return fixed.getKeyBytesMax();
   }
 
   /// The default instance if there is none.
@@ -84,26 +110,43 @@ final class OwnState {
     Plan plan = Objects.requireNonNull(held.get());
     StoredSuccession durable = stored;
     Failure last = failure;
-    MemberState.Builder state = data.describe(settings.toBuilder());
+    MemberState.Builder state = data.describe(fixed.toBuilder());
     if (state.getPhase() == MemberState.Phase.PLEDGED && Lineages.idOf(plan) != Lineages.idOf(durable.getPledge())) {
       state.setPhase(MemberState.Phase.WAITING);
     }
+    Obstacle obstacle = status.obstacle();
     return state.setPlan(plan)
         .setLineage(durable.getLineage())
-        .setActivity(activity)
-        .setFreeBytes(freeBytes)
+        .setStartState(status.state().label())
+        .setActivity(obstacle == null ? activity : obstacle.getWhy() + "; " + obstacle.getNext())
+        .setDiskFreeBytes(diskFreeBytes)
+        .setFreeBytes(Math.max(0, diskFreeBytes - fixed.getWalBytes()))
+        .addAllKnownMembers(known.all())
+        .setWriteCheck(writeCheck)
         .setFailedPlanId(last.planId())
         .setFailure(last.why());
   }
 
   void hear(Lineage lineage) {
-    if (Lineages.concerns(lineage, now().build())) {
-      heard.accumulateAndGet(lineage, (old, next) -> Lineages.isLater(old, next) ? old : next);
+    if (lineage.getPlanId() != 0 && !lineage.equals(lineage())) {
+      MemberState member = now().build();
+      heard.updateAndGet(
+          old -> Lineages.afterHearing(old.getPlanId() == 0 ? Lineages.of(member) : old, lineage, member));
     }
   }
 
-  boolean hasHeardOfSuccessor(long clusterId) {
-    return Objects.requireNonNull(heard.get()).getAncestorIdsList().contains(clusterId);
+  /// Whether a successor has replaced that cluster, even if the owner has not recorded it yet.
+  boolean isReplaced(long clusterId) {
+    return Objects.requireNonNull(heard.get()).getAncestorIdsList().contains(clusterId)
+        || lineage().getAncestorIdsList().contains(clusterId);
+  }
+
+  WriteCheck writeCheck() {
+    return writeCheck;
+  }
+
+  void report(WriteCheck result) {
+    writeCheck = result;
   }
 
   /// A member holds one plan at a time. A pledge gives way only to a plan that descends from it.
@@ -134,6 +177,10 @@ final class OwnState {
     }
   }
 
+  KnownMembers known() {
+    return known;
+  }
+
   long pledgeAgeMillis() {
     return world.clock().wallMillis() - stored.getPledgedAtMillis();
   }
@@ -142,8 +189,12 @@ final class OwnState {
     data = current;
   }
 
-  void measure() {
-    freeBytes = new SetAside(world, config).freeBytes();
+  /// Staged data counts as free space, because a plan uses it or deletes it.
+  void measure() throws IOException {
+    if (config.healing().allowsCommands()) {
+      long freeBytes = new SetAside(world, config).diskFreeBytes();
+      diskFreeBytes = Math.max(freeBytes, freeBytes + StagedData.bytesOfAll(world.disk(), config)); // no overflow
+    }
   }
 
   void report(String currentActivity) {
@@ -160,20 +211,32 @@ final class OwnState {
     } else if (hasLineage && !world.disk().exists(file.path())) {
       store(stored);
     }
+    known.load(world.disk(), boot.forced());
   }
 
   /// Takes over the latest lineage that was heard, which can end a pledge.
   ///
   /// @return whether it is the result of another command than before
   boolean adopt() throws IOException {
-    Lineage next = heard.getAndSet(Lineage.getDefaultInstance());
-    if (!Lineages.concerns(next, now().build())) {
+    Lineage news = Objects.requireNonNull(heard.get());
+    if (news.getPlanId() == 0) {
       return false;
     }
-    boolean isNew = next.getPlanId() != lineage().getPlanId();
+    MemberState member = now().build();
+    Lineage next = Lineages.afterHearing(Lineages.of(member), news, member);
+    boolean isNew = next.getPlanId() != 0 && !next.equals(lineage()) && follow(next, member);
+    heard.compareAndSet(news, Lineage.getDefaultInstance());
+    return isNew;
+  }
+
+  private boolean follow(Lineage next, MemberState member) throws IOException {
+    boolean isNew =
+        next.getPlanId() != lineage().getPlanId()
+            || (next.getAncestorIdsList().contains(member.getClusterId())
+                && !lineage().getAncestorIdsList().contains(member.getClusterId()));
     Plan pledge = pledge();
     StoredSuccession changed = PledgeRules.withLineage(stored, next);
-    if (now().getClusterId() != 0 || world.disk().exists(file.path())) {
+    if (member.getClusterId() != 0 || world.disk().exists(file.path())) {
       store(changed);
     } else {
       stored = changed; // an empty directory stays empty

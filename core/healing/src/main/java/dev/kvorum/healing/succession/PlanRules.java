@@ -9,10 +9,8 @@ import dev.kvorum.api.healingpb.ListedMember;
 import dev.kvorum.api.healingpb.Machine;
 import dev.kvorum.api.healingpb.MemberState;
 import dev.kvorum.api.healingpb.Plan;
-import dev.kvorum.env.ByteSize;
 import dev.kvorum.env.GoQuote;
 import dev.kvorum.healing.join.Roles;
-import dev.kvorum.healing.join.SetAside;
 import dev.kvorum.healing.join.Statuses;
 import dev.kvorum.member.bootstrap.BackupAccess;
 import dev.kvorum.member.bootstrap.RestoreSource;
@@ -110,14 +108,18 @@ record PlanRules(ClusterCommand command, ClusterSurvey survey) {
   /// The checks that need no backup.
   void requireFitCluster() {
     for (List<String> urls : survey.replies().unfit()) {
-      if (survey.members().stream().anyMatch(member -> !Collections.disjoint(member.getPeerUrlsList(), urls))) {
+      if (isListed(urls)) {
         throw refusal(
             "the member at " + String.join(",", urls) + " runs etcd or an older Kvorum, lacks --cluster-commands, or"
                 + " has just started. All members that run must take part");
       }
     }
-    survey.reached().forEach(this::requireFit);
     MemberState own = survey.own();
+    if (survey.isRemoved(own)) {
+      throw notNow(own.getName() + " has been removed from the cluster; ask another member");
+    }
+    survey.related().stream().filter(this::mustTakePart).forEach(this::requireFlags);
+    survey.reached().forEach(this::requireFit);
     if (is(Kind.RECOVER)) {
       requireLostQuorum();
     } else if (own.getPhase() != MemberState.Phase.RUNNING || !survey.isMajority(any -> true)) {
@@ -129,14 +131,39 @@ record PlanRules(ClusterCommand command, ClusterSurvey survey) {
     }
     MemberState reader = survey.reached().stream().filter(MemberState::getHasBackup).findFirst().orElse(null);
     if (readsBackup() && !own.getHasBackup() && reader != null) {
-      throw notNow(own.getName() + " has no --backup-url; ask " + reader.getName());
-    } else if (readsBackup() && reader == null && is(Kind.RESTORE)) {
-      throw refusal("no member has --backup-url. Restore a file with --snapshot");
+      String override = needsBackup() ? "" : ", or add --ignore-backup";
+      throw notNow(own.getName() + " has no --backup-url; ask " + reader.getName() + override);
+    } else if (needsBackup() && reader == null) {
+      throw refusal("no member has --backup-url" + (is(Kind.RESTORE) ? ". Restore a file with --snapshot" : ""));
     }
   }
 
   boolean readsBackup() {
-    return is(Kind.RESTORE) ? command.getSnapshotBytes() == 0 : is(Kind.RECOVER) && !command.getIgnoresBackup();
+    return !is(Kind.SWITCHOVER) && !command.getIgnoresBackup();
+  }
+
+  /// Whether the operator has named the backup as the source.
+  boolean needsBackup() {
+    return is(Kind.RESTORE) ? command.getSnapshotBytes() == 0 : !command.getHistory().isEmpty();
+  }
+
+  private boolean isListed(List<String> peerUrls) {
+    return survey.members().stream().anyMatch(member -> !Collections.disjoint(member.getPeerUrlsList(), peerUrls));
+  }
+
+  /// A member that is fenced already is in nobody's way.
+  private boolean mustTakePart(MemberState member) {
+    return member.getClusterId() == 0
+        ? isListed(member.getPeerUrlsList())
+        : member.getClusterId() == survey.lineage().getClusterId() && !survey.isRemoved(member);
+  }
+
+  private void requireFlags(MemberState member) {
+    if (!ClusterSurvey.allowsCommands(member)) {
+      throw refusal(member.getName() + " lacks --cluster-commands. All members that run must take part");
+    } else if (member.getTokenHash() != survey.own().getTokenHash()) {
+      throw refusal(member.getName() + " has another --initial-cluster-token, so it could not join again");
+    }
   }
 
   private void requireFit(MemberState member) {
@@ -144,8 +171,6 @@ record PlanRules(ClusterCommand command, ClusterSurvey survey) {
       throw notNow(member.getName() + " is starting or stopping; try again");
     } else if (member.getHasForceFlag()) {
       throw refusal(member.getName() + " runs with --force-new-cluster; restart it without that flag");
-    } else if (member.getTokenHash() != survey.own().getTokenHash()) {
-      throw refusal(member.getName() + " has another --initial-cluster-token, so it could not join again");
     } else if (is(Kind.RECOVER) && member.getHasLeader()) {
       throw refusal(
           member.getName() + " has a leader, so the cluster needs no recovery. If members have only just failed, try"
@@ -177,9 +202,11 @@ record PlanRules(ClusterCommand command, ClusterSurvey survey) {
     return machine;
   }
 
-  /// @param backup the moment of a restore, or the end of the backup for a recovery; null if there is none
   /// @param planId random and positive, as is `founderId`
-  Plan plan(BackupAccess.@Nullable Point backup, long planId, long founderId) {
+  Plan plan(BackupEvidence evidence, long planId, long founderId, long nowMillis) {
+    TimelineRules timelines = new TimelineRules(command, survey, evidence);
+    timelines.requireNoContradiction();
+    BackupAccess.Point backup = evidence.point();
     Lineage last = survey.lineage();
     Plan.Builder plan = Plan.newBuilder();
     plan.setResult(last).getResultBuilder()
@@ -188,13 +215,19 @@ record PlanRules(ClusterCommand command, ClusterSurvey survey) {
         .setTokenHash(survey.own().getTokenHash())
         .setVersion(last.getVersion() + 1)
         .setPlanId(planId)
+        .setPlannedAtMillis(nowMillis)
+        .setFoundedAtMillis(Lineages.foundedAtMillis(last))
         .setCommand(command)
         .clearIsReported();
     if (is(Kind.SWITCHOVER)) {
       requireSwitchable(plan.getResult());
       return plan.build();
     }
-    MemberState founder = is(Kind.RECOVER) ? chooseSource(plan, backup) : survey.own();
+    List<Lineage> replaced = Stream.concat(heldPlans().stream().map(Plan::getResult), Stream.of(last)).toList();
+    Stream<Long> knownIds = replaced.stream().flatMap(each -> Lineages.clusterIds(each).stream());
+    List<Long> ancestorIds =
+        Stream.concat(timelines.replacedClusterIds().stream(), knownIds).distinct().limit(REMEMBERED_MAX).toList();
+    MemberState founder = is(Kind.RECOVER) ? chooseSource(plan, backup, ancestorIds) : survey.own();
     if (is(Kind.RESTORE)) {
       plan.setHistory(backup == null ? "" : backup.history())
           .setDatabaseBytes(backup == null ? command.getSnapshotBytes() : backup.bytes());
@@ -202,31 +235,45 @@ record PlanRules(ClusterCommand command, ClusterSurvey survey) {
     plan.addAllFounderUrls(machineOf(founder, survey.machines()).getPeerUrlsList())
         .setFounderRunId(founder.getRunId())
         .setFounderClusterId(founder.getClusterId())
-        .setFounderId(founderId);
-    List<Lineage> replaced = Stream.concat(heldPlans().stream().map(Plan::getResult), Stream.of(last)).toList();
-    long highest = backup == null ? 0 : backup.highestRevision();
-    highest = replaced.stream().map(Lineage::getRevision).reduce(highest, Math::max);
-    highest = survey.reached().stream().map(MemberState::getRevision).reduce(highest, Math::max);
+        .setFounderId(founderId)
+        .setBackupIndex(backup == null ? 0 : backup.index());
+    long foundedAtMillis = replaced.stream().map(Lineages::foundedAtMillis).reduce(nowMillis - 1, Math::max) + 1;
     plan.getResultBuilder()
         .setClusterId(MemberIds.ofCluster(List.of(founderId)))
         .clearAncestorIds()
-        .addAllAncestorIds(
-            replaced.stream().flatMap(each -> Lineages.clusterIds(each).stream()).distinct().limit(REMEMBERED_MAX)
-                .toList())
-        .setRevision(Math.addExact(highest, RestoreSource.REVISION_BUMP));
-    requireRoom(plan.getDatabaseBytes(), survey.reached());
+        .addAllAncestorIds(ancestorIds)
+        .setFoundedAtMillis(foundedAtMillis)
+        .setRevision(bump(command, highestRevision(evidence, replaced)));
+    Capacity.requireRoom(plan.getDatabaseBytes(), survey.reached());
     return plan.build();
   }
 
+  /// Each answer counts, also that of a member which takes no part.
+  private long highestRevision(BackupEvidence evidence, List<Lineage> replaced) {
+    List<MemberState> answers = survey.replies().states();
+    Stream<Lineage> lineages = Stream.concat(replaced.stream(), answers.stream().map(MemberState::getLineage));
+    return Stream.concat(lineages.map(Lineage::getRevision), answers.stream().map(MemberState::getRevision))
+        .reduce(evidence.listing().highestRevision(), Math::max);
+  }
+
+  /// The first revision of a successor.
+  static long bump(ClusterCommand command, long highestRevision) {
+    return Math.addExact(highestRevision, Math.max(command.getBumpRevision(), RestoreSource.REVISION_BUMP));
+  }
+
   /// Among equal logs a future voter founds, because a read replica would have to hand over again.
-  private MemberState chooseSource(Plan.Builder plan, BackupAccess.@Nullable Point backup) {
+  private MemberState chooseSource(Plan.Builder plan, BackupAccess.@Nullable Point backup, List<Long> clusterIds) {
     List<MemberState> sources = new ArrayList<>(survey.reached());
     sources.sort(Comparator.comparing(state -> !machineOf(state, plan.getResult().getMachinesList()).getIsVoter()));
     MemberState end = backup == null ? MemberState.getDefaultInstance() : endOf(backup);
     sources.add(end);
-    MemberState best = ClusterSurvey.bestData(sources, Lineages.clusterIds(survey.lineage()));
+    MemberState best = ClusterSurvey.bestData(sources, clusterIds);
     if (best == null) {
       throw refusal("no member that answers has sound data. Start another member, or restore a backup by hand");
+    } else if (needsBackup() && (backup == null || backup.clusterId() != best.getClusterId())) {
+      throw refusal(
+          "the timeline " + command.getHistory() + " has no snapshot, or is not a later one of this cluster. Recover"
+              + " without --history, and then run `etcdctl cluster restore --history`");
     } else if (backup != null && best.equals(end)) {
       plan.setHistory(backup.history()).setBackupEnd(end).setDatabaseBytes(survey.own().getDatabaseBytes());
       return survey.own();
@@ -288,16 +335,6 @@ record PlanRules(ClusterCommand command, ClusterSurvey survey) {
     if (survey.reached().stream().anyMatch(state -> state.getLearnersMax() != needed)) {
       throw refusal("the future read replicas need --max-learners=" + needed + " on all members");
     }
-    requireRoom(survey.own().getDatabaseBytes(), replicas);
-  }
-
-  static void requireRoom(long databaseBytes, List<MemberState> members) {
-    for (MemberState member : members) {
-      if (member.getFreeBytes() < databaseBytes) {
-        throw refusal(
-            member.getName() + " has no room for " + ByteSize.text(databaseBytes) + " and a new WAL beside its present"
-                + " data. Free some space, or delete directories in " + SetAside.NAME);
-      }
-    }
+    Capacity.requireRoom(survey.own().getDatabaseBytes(), replicas);
   }
 }

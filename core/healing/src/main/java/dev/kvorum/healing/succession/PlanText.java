@@ -3,31 +3,36 @@ package dev.kvorum.healing.succession;
 import dev.kvorum.api.clusterpb.ClusterCommand;
 import dev.kvorum.api.clusterpb.ClusterCommand.Kind;
 import dev.kvorum.api.clusterpb.PlanSummary;
+import dev.kvorum.api.doctor.RecoverySettings;
 import dev.kvorum.api.healingpb.Machine;
 import dev.kvorum.api.healingpb.MemberState;
 import dev.kvorum.api.healingpb.Plan;
 import dev.kvorum.env.ByteSize;
 import dev.kvorum.healing.join.Roles;
 import dev.kvorum.member.bootstrap.BackupAccess;
+import dev.kvorum.member.peer.PeerSettings;
+import dev.kvorum.state.membership.MemberIds;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /// Puts a plan into words for the operator. A pure function.
-///
-/// @param backup see [PlanRules#plan]
-record PlanText(Plan plan, ClusterSurvey survey, BackupAccess.@Nullable Point backup) {
+record PlanText(Plan plan, ClusterSurvey survey, BackupEvidence evidence) {
   PlanSummary.Builder summary() {
-    PlanSummary.Builder summary = PlanSummary.newBuilder();
+    PlanSummary.Builder summary =
+        PlanSummary.newBuilder()
+            .setCluster(
+                MemberIds.toHex(survey.lineage().getClusterId()) + ", as seen by " + survey.own().getName() + " at "
+                    + String.join(",", survey.own().getPeerUrlsList()));
     for (Machine now : survey.machines()) {
       Machine next = Roles.machineAt(plan.getResult(), now.getPeerUrlsList());
       if (next != null) {
         summary.addMembersBuilder()
             .setName(now.getName())
             .setRole(roleOf(now))
-            .setState(stateOf(survey.at(now.getPeerUrlsList())))
+            .setState(stateOf(now))
             .setNextRole(roleOf(next) + (now.getTakesPart() ? "" : ", if it returns"));
       }
     }
@@ -36,7 +41,27 @@ record PlanText(Plan plan, ClusterSurvey survey, BackupAccess.@Nullable Point ba
     } else if (voters().size() == 1 && summary.getMembersCount() > 1) {
       summary.addWarnings("Afterwards only one voter runs, and its failure stops the cluster.");
     }
+    summary.addAllWarnings(settingsWarnings());
     return plan.getResult().getCommand().getKind() == Kind.SWITCHOVER ? switchover(summary) : founding(summary);
+  }
+
+  /// What `doctor` reports beforehand, with the last known settings of the members that do not answer.
+  private List<String> settingsWarnings() {
+    List<RecoverySettings> known =
+        plan.getResult().getMachinesList().stream()
+            .filter(Machine::hasSettings)
+            .map(machine -> PeerSettings.decode(machine.getName(), !machine.getIsVoter(), machine.getSettings()))
+            .toList();
+    List<String> warnings = new ArrayList<>();
+    RecoverySettings.differences(known).forEach(each -> warnings.add(each.message() + " " + each.advice()));
+    List<String> unknown = names(machine -> !machine.getTakesPart() && !machine.hasSettings());
+    if (!unknown.isEmpty()) {
+      warnings.add(
+          "The settings of these members are unknown: " + String.join(", ", unknown) + ". They join only with"
+              + " --self-heal, --cluster-commands and the same --initial-cluster-token. Without these, Kvorum 1.0 and"
+              + " etcd go on serving their old data, so keep them stopped.");
+    }
+    return warnings;
   }
 
   /// What the operator is told who repeats the command of an unfinished plan.
@@ -54,8 +79,12 @@ record PlanText(Plan plan, ClusterSurvey survey, BackupAccess.@Nullable Point ba
     return machine.getIsVoter() ? "voter" : "replica";
   }
 
-  private String stateOf(@Nullable MemberState state) {
-    if (state == null) {
+  private String stateOf(Machine machine) {
+    MemberState state = survey.at(machine.getPeerUrlsList());
+    MemberState answer = survey.replies().at(machine.getPeerUrlsList());
+    if (state == null && answer != null) {
+      return survey.related().contains(answer) ? "cannot take part" : "belongs to another cluster";
+    } else if (state == null) {
       return "does not answer";
     } else if (state.getIsDamaged() || state.getLog().getLastIndex() == 0) {
       return state.getIsDamaged() ? "damaged" : "no usable data";
@@ -90,8 +119,16 @@ record PlanText(Plan plan, ClusterSurvey survey, BackupAccess.@Nullable Point ba
         .map(held -> "The unfinished " + Lineages.nameOf(held.getResult().getCommand()) + " is given up.")
         .distinct()
         .forEach(summary::addWarnings);
+    BackupAccess.Point backup = evidence.point();
+    TimelineRules timelines = new TimelineRules(command, survey, evidence);
+    summary.addAllWarnings(timelines.warnings());
     if (command.getIgnoresBackup()) {
       summary.addWarnings("The backup was not read. It may hold later writes.");
+    }
+    if (evidence.listing().timelines().isEmpty() && command.getBumpRevision() == 0) {
+      summary.addWarnings(
+          "No backup has confirmed the highest revision. If a cluster that these members do not know was restored or"
+              + " recovered before, add --bump-revision with more than its revision, or its watches miss changes.");
     }
     if (command.getKind() == Kind.RESTORE) {
       String snapshot = "a snapshot of " + ByteSize.text(command.getSnapshotBytes());
@@ -100,8 +137,7 @@ record PlanText(Plan plan, ClusterSurvey survey, BackupAccess.@Nullable Point ba
               "all changes after " + (backup == null ? "the snapshot" : "that moment") + "; the cluster is at revision "
                   + survey.own().getRevision() + " now");
     } else {
-      String log =
-          "the log of " + founder + (backup == null ? "" : "; the backup ends at revision " + backup.revision());
+      String log = "the log of " + founder + (backup == null ? "" : "; the backup ends at " + endText(backup));
       summary.setSource(backup != null && plan.hasBackupEnd() ? backupText(backup) : log)
           .setLoss("writes that have reached only " + (absent.isEmpty() ? "members without usable data" : absent));
       if (!absent.isEmpty()) {
@@ -115,6 +151,15 @@ record PlanText(Plan plan, ClusterSurvey survey, BackupAccess.@Nullable Point ba
         .addSteps("These members stop serving: " + String.join(", ", names(Machine::getTakesPart)) + ".")
         .addSteps(founder + " sets its data aside, and serves under a new cluster ID.")
         .addSteps("Any other member sets its data aside and joins it.");
+  }
+
+  private String endText(BackupAccess.Point end) {
+    TimelineRules rules = new TimelineRules(plan.getResult().getCommand(), survey, evidence);
+    return evidence.listing().timelines().stream()
+        .filter(timeline -> timeline.name().equals(end.history()))
+        .map(timeline -> "revision " + end.revision() + ", and was last written " + rules.age(timeline) + " ago")
+        .findFirst()
+        .orElse("revision " + end.revision());
   }
 
   private String backupText(BackupAccess.Point point) {

@@ -39,14 +39,21 @@ final class PledgeRules {
   /// Why the founder must not go on although all have pledged, or null. The logs can have grown since the plan,
   /// and a member that the plan does not list could not be fenced.
   ///
-  /// @param returned the members that a recovery takes for lost, and that answer now. They may have served since
-  static @Nullable String objection(Plan plan, Machines.Replies pledged, List<MemberState> returned) {
+  /// @param returned the members that the plan takes for lost, and that answer now. They may have served since
+  static @Nullable String objection(Plan plan, StateQueries.Replies pledged, List<MemberState> returned) {
     boolean hasNewMember =
         pledged.states().stream()
             .flatMap(state -> state.getMembersList().stream())
             .anyMatch(m -> m.getPeerUrlsCount() > 0 && Roles.machineAt(plan.getResult(), m.getPeerUrlsList()) == null);
+    boolean hasOtherSuccessor =
+        Stream.concat(pledged.states().stream(), returned.stream())
+            .map(MemberState::getLineage)
+            .filter(lineage -> Lineages.areRelated(lineage, plan.getResult()))
+            .anyMatch(lineage -> !Lineages.clusterIds(plan.getResult()).contains(lineage.getClusterId()));
     if (hasNewMember) {
       return "the members have changed since the plan; repeat the command";
+    } else if (hasOtherSuccessor) {
+      return "another command has taken effect since the plan; repeat the command";
     } else if (plan.getResult().getCommand().getKind() != Kind.RECOVER) {
       return null;
     }

@@ -17,58 +17,44 @@ import java.io.InterruptedIOException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Gives a member's pledge, and holds the member until the plan is carried out or withdrawn. The owner of [OwnState]
-/// calls the methods, and they block.
+/// Gives and withdraws a member's pledge, and follows lineages. The owner of [OwnState] calls the methods, and they
+/// block.
 final class Pledges {
   /// A founder that was down for longer withdraws its plan, because the operator may have given it up.
   private static final long RESUME_MILLIS = TimeUnit.MINUTES.toMillis(1);
-  /// In election timeouts. A shorter wait for the founder is not reported.
-  private static final int QUIET_WAIT = 5;
 
   private final MemberConfig config;
   private final OwnState own;
-  private final Machines machines;
   private final Founder founder;
   private final HealingLog log;
-  private boolean hasStopped;
-  private Draft.@Nullable Tail tail;
 
-  Pledges(Founder founder, HealingLog log) throws IOException {
+  Pledges(Founder founder, HealingLog log) {
     this.config = founder.config();
     this.own = founder.own();
-    this.machines = founder.machines();
     this.founder = founder;
     this.log = log;
-    own.load();
   }
 
-  /// At the beginning of a start. After [#stop], it first waits until the pledge has ended or changed.
-  ///
-  /// @param eachRound runs while the member waits
-  /// @return whether the member has founded a successor
-  boolean resume(Runnable eachRound) throws IOException {
-    if (hasStopped) {
-      hasStopped = false;
-      hold(own.pledge(), eachRound);
-    }
+  void installCommittedPlan() throws IOException {
     Plan founded = founder.install();
-    own.set(new Data.Opening());
+    log.report(
+        HealingStep.SUCCESSOR_FOUNDED, cause(founded),
+        "this member starts at revision " + founded.getResult().getRevision() + ", and the other members join it. Its"
+            + " old data is in " + config.dataDir().resolve(SetAside.NAME));
+  }
+
+  /// Deletes the files of plans that have ended.
+  void discardLeftovers() throws IOException {
     Plan pledge = own.pledge();
-    if (founded != null) {
-      log.report(
-          HealingStep.SUCCESSOR_FOUNDED, cause(founded),
-          "this member starts at revision " + founded.getResult().getRevision() + ", and the other members join it. Its"
-              + " old data is in " + config.dataDir().resolve(SetAside.NAME));
-    } else if (!own.isFounderOf(pledge)) {
+    if (!own.isFounderOf(pledge)) {
       founder.draft().discard();
-      Upload.discardAll(founder.world().disk(), config);
+      StagedData.discardAll(founder.world().disk(), config);
     } else if (Math.abs(own.pledgeAgeMillis()) > RESUME_MILLIS) {
       giveUp(pledge, config.name() + " was down for too long; repeat the command");
     }
-    return founded != null;
   }
 
-  private static String cause(Plan plan) {
+  static String cause(Plan plan) {
     return "an operator has asked for a " + Lineages.nameOf(plan.getResult().getCommand());
   }
 
@@ -79,6 +65,9 @@ final class Pledges {
       return false;
     }
     Lineage lineage = own.lineage();
+    if (!config.healing().allowsCommands() && own.isReplaced(own.now().getClusterId())) {
+      return true; // the start reports that the member is fenced
+    }
     boolean isReplica = Roles.isReplica(lineage, config.advertised().peer(), config.cluster().isReadReplica());
     log.report(
         HealingStep.COMMAND_FOLLOWED, "an operator has asked for a " + Lineages.nameOf(lineage.getCommand()),
@@ -87,11 +76,10 @@ final class Pledges {
     return true;
   }
 
-  /// Takes up a plan that was offered. A founder first prepares the draft, unless that needs a stopped member.
+  /// Takes up a plan that was offered. A serving founder first prepares the draft, unless its own log is the source.
   ///
-  /// @param hasMemory whether the member can hold a second state
   /// @return whether the member has pledged, and must stop
-  boolean considerOffer(boolean hasMemory) throws IOException {
+  boolean considerOffer() throws IOException {
     Plan plan = own.offered();
     if (plan == null) {
       return false;
@@ -101,7 +89,8 @@ final class Pledges {
       own.giveUp(plan, refusal);
       return false;
     }
-    boolean preparesNow = own.isFounderOf(plan) && !Founder.needsOwnData(plan) && hasMemory;
+    boolean preparesNow =
+        own.isFounderOf(plan) && StagedData.isNeeded(plan) && own.data() instanceof Data.Running;
     Plan pledge = preparesNow ? attempt(plan, () -> founder.prepare(plan, null)) : plan;
     if (pledge != null) {
       own.pledge(pledge);
@@ -111,12 +100,12 @@ final class Pledges {
   }
 
   @FunctionalInterface
-  private interface Step<T> {
+  interface Preparation<T> {
     T run() throws IOException;
   }
 
-  /// @return null if the step has failed, and the plan with it
-  private <T> @Nullable T attempt(Plan plan, Step<T> preparation) throws IOException {
+  /// @return null if the preparation has failed, and the plan with it
+  <T> @Nullable T attempt(Plan plan, Preparation<T> preparation) throws IOException {
     try {
       return preparation.run();
     } catch (IOException | RuntimeException e) {
@@ -131,72 +120,27 @@ final class Pledges {
     }
   }
 
-  private void giveUp(Plan plan, String why) throws IOException {
+  void giveUp(Plan plan, String why) throws IOException {
     own.giveUp(plan, why);
     founder.draft().discard();
+    StagedData.discardAll(founder.world().disk(), config);
     log.report(HealingStep.PLAN_ENDED, why, "the member goes on with its data");
   }
 
-  /// Reads what a pledged member needs of its data. The start must then begin again, so that the memory of that state
-  /// is free for the draft.
+  /// Reads what a pledged member needs of its data. The caller then closes the files, which frees their memory for the
+  /// draft.
   ///
   /// @param boot null if the member has no usable data
-  void stop(@Nullable Bootstrap boot) throws IOException {
+  HeldPledge hold(@Nullable Bootstrap boot) throws IOException {
     Plan plan = own.pledge();
-    own.measure();
     own.set(Data.AtRest.of(boot, MemberState.Phase.PLEDGED));
+    Draft.Tail tail = null;
     if (own.isFounderOf(plan) && boot == null) {
       giveUp(plan, config.name() + " has lost its data; repeat the command");
-    } else if (own.isFounderOf(plan) && boot != null && Founder.needsOwnData(plan)) {
+    } else if (own.isFounderOf(plan) && boot != null && !StagedData.isNeeded(plan)) {
       own.report("copying its data");
       tail = attempt(plan, () -> founder.draft().copyOwnData(plan, boot));
     }
-    hasStopped = own.pledge().equals(plan);
-  }
-
-  private void hold(Plan plan, Runnable eachRound) throws IOException {
-    if (!own.isFounderOf(plan)) {
-      awaitFounder(plan, eachRound);
-      return;
-    }
-    Plan prepared = plan.getIsPrepared() ? plan : attempt(plan, () -> founder.prepare(plan, tail));
-    tail = null;
-    if (prepared != null) {
-      lead(prepared);
-    }
-  }
-
-  private void lead(Plan plan) throws IOException {
-    String objection = founder.collectPledges(plan);
-    if (objection == null && !founder.world().disk().exists(founder.draft().database(plan))) {
-      objection = "the prepared data is gone; repeat the command";
-    }
-    if (objection == null) {
-      founder.draft().commit(plan);
-    } else {
-      giveUp(plan, objection);
-    }
-  }
-
-  private void awaitFounder(Plan plan, Runnable eachRound) throws IOException {
-    own.report("pledged to the plan of " + Lineages.founderName(plan));
-    long reportAtNanos = founder.world().clock().nanos() + QUIET_WAIT * config.raft().electionNanos();
-    while (true) {
-      MemberState state = machines.askParticipants(plan, machines.query()).at(plan.getFounderUrlsList());
-      boolean isHeld = state != null && Lineages.idOf(state.getPlan()) == Lineages.idOf(plan);
-      adopt();
-      if (considerOffer(false) || !own.pledge().equals(plan)) {
-        return;
-      } else if (state != null && PledgeRules.isWithdrawn(plan, state)) {
-        giveUp(plan, Lineages.founderName(plan) + " has withdrawn its plan");
-        return;
-      } else if (!isHeld && founder.world().clock().nanos() - reportAtNanos >= 0) {
-        log.reportState(
-            HealingStep.WAITING, cause(plan) + ", and its founder is missing",
-            PlanRules.lostFounderAdvice(Lineages.founderName(plan)));
-      }
-      eachRound.run();
-      machines.links().pause(2 * config.raft().tickNanos());
-    }
+    return new HeldPledge(this, founder, plan, tail);
   }
 }

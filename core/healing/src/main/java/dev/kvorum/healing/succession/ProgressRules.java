@@ -6,17 +6,21 @@ import dev.kvorum.api.clusterpb.ClusterCommand.Kind;
 import dev.kvorum.api.clusterpb.CommandResponse;
 import dev.kvorum.api.healingpb.Lineage;
 import dev.kvorum.api.healingpb.Machine;
+import dev.kvorum.api.healingpb.MemberSettings;
 import dev.kvorum.api.healingpb.MemberState;
 import dev.kvorum.api.healingpb.Plan;
+import dev.kvorum.api.healingpb.WriteCheck;
 import dev.kvorum.healing.join.Roles;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /// Decides how far a plan has come. A pure function, which throws the failure of the plan as an [EtcdException].
 ///
 /// @param replies of the members that take part
 /// @param isOverdue whether the wait has become so long that the reasons matter, and a silent member need not join
-record ProgressRules(Plan plan, Machines.Replies replies, boolean isOverdue) {
+record ProgressRules(Plan plan, StateQueries.Replies replies, boolean isOverdue) {
   private static final String INTERRUPTED =
       "the work was interrupted, or another command came first; repeat the command";
 
@@ -29,7 +33,8 @@ record ProgressRules(Plan plan, Machines.Replies replies, boolean isOverdue) {
       }
     }
     if (replies.resultOf(plan) != null) {
-      return joining();
+      CommandResponse.Builder joined = joining();
+      return joined.getState() == CommandResponse.State.DONE ? afterWrite(joined) : joined;
     }
     if (result.getCommand().getKind() == Kind.SWITCHOVER) {
       throw failure(INTERRUPTED);
@@ -44,6 +49,29 @@ record ProgressRules(Plan plan, Machines.Replies replies, boolean isOverdue) {
       return running(founder.getActivity().isEmpty() ? "" : founder.getName() + " is " + founder.getActivity());
     }
     throw failure(founder.getFailedPlanId() == result.getPlanId() ? founder.getFailure() : INTERRUPTED);
+  }
+
+  /// Whether the plan has been carried out, whatever became of its write.
+  boolean haveAllJoined() {
+    return replies.resultOf(plan) != null && joining().getState() == CommandResponse.State.DONE;
+  }
+
+  /// Only members of Kvorum 1.0 try no write.
+  private CommandResponse.Builder afterWrite(CommandResponse.Builder done) {
+    List<WriteCheck> checks =
+        replies.states().stream()
+            .map(MemberState::getWriteCheck)
+            .filter(check -> check.getPlanId() == Lineages.idOf(plan))
+            .toList();
+    if (checks.stream().anyMatch(check -> check.getFailure().isEmpty())
+        || replies.states().stream().noneMatch(MemberState::hasSettings)) {
+      return done;
+    } else if (checks.isEmpty() || !isOverdue) {
+      return running("trying a write");
+    }
+    throw failure(
+        "the " + Lineages.nameOf(plan.getResult().getCommand()) + " has taken effect, but the cluster refuses writes: "
+            + checks.getFirst().getFailure() + ". Run `etcdctl doctor`");
   }
 
   private CommandResponse.Builder joining() {
@@ -83,11 +111,27 @@ record ProgressRules(Plan plan, Machines.Replies replies, boolean isOverdue) {
     if (plan.getResult().getCommand().getKind() == Kind.SWITCHOVER) {
       return "";
     }
-    List<String> lost =
-        plan.getResult().getMachinesList().stream().filter(each -> !each.getTakesPart()).map(Machine::getName).toList();
-    return (lost.isEmpty() ? "" : ". Start the lost members, which join by themselves: " + String.join(", ", lost))
+    String ready = lostNames(this::joinsByItself);
+    String unready = lostNames(machine -> !joinsByItself(machine));
+    return (ready.isEmpty() ? "" : ". Start the lost members, which join by themselves: " + ready)
+        + (unready.isEmpty()
+            ? ""
+            : ". Give these lost members --self-heal, --cluster-commands and the same --initial-cluster-token before"
+                + " you start them: " + unready)
         + ". Restart the clients that held locks. When all members have joined and you have checked the data, delete"
         + " the directories `set-aside`";
+  }
+
+  private boolean joinsByItself(Machine machine) {
+    MemberSettings settings = machine.getSettings();
+    return settings.getAllowsCommands() && settings.getTokenHash() == plan.getResult().getTokenHash();
+  }
+
+  private String lostNames(Predicate<Machine> which) {
+    return plan.getResult().getMachinesList().stream()
+        .filter(machine -> !machine.getTakesPart() && which.test(machine))
+        .map(Machine::getName)
+        .collect(Collectors.joining(", "));
   }
 
   private boolean hasArrived(MemberState state, Machine machine) {

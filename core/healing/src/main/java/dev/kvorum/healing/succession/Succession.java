@@ -1,99 +1,102 @@
 package dev.kvorum.healing.succession;
 
 import dev.kvorum.api.healingpb.Lineage;
-import dev.kvorum.api.healingpb.Machine;
+import dev.kvorum.api.healingpb.MemberSettings;
 import dev.kvorum.api.healingpb.MemberState;
 import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.api.healingpb.Obstacle;
-import dev.kvorum.env.Loop;
 import dev.kvorum.env.World;
-import dev.kvorum.healing.health.HealthReader;
-import dev.kvorum.healing.join.Demotion;
-import dev.kvorum.healing.join.Roles;
-import dev.kvorum.healing.join.StartHooks;
-import dev.kvorum.healing.join.StartHooks.StartAgainException;
+import dev.kvorum.healing.join.Obstacles;
+import dev.kvorum.healing.join.StartState;
+import dev.kvorum.healing.join.StartStatus;
 import dev.kvorum.healing.join.StartupLinks;
-import dev.kvorum.healing.join.Statuses;
-import dev.kvorum.member.Extension;
 import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
-import dev.kvorum.member.access.Credentials;
 import dev.kvorum.member.bootstrap.BackupAccess;
 import dev.kvorum.member.bootstrap.Bootstrap;
+import dev.kvorum.member.bootstrap.Startup;
+import dev.kvorum.member.bootstrap.StartupException;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingLog;
+import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.member.host.MemberContext;
 import dev.kvorum.member.peer.PeerMethods;
-import dev.kvorum.member.peer.PeerState;
-import dev.kvorum.member.request.Reply;
-import dev.kvorum.state.membership.ClusterMember;
+import dev.kvorum.member.peer.PeerSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// A member's part in `etcdctl cluster`, from the beginning of its start to its stop.
 ///
-/// A member stops serving by a restart, so a pledge is always held during a start, with the files at rest. A member
-/// without `--cluster-commands` takes part in no command. Once it has a lineage, it still follows that and later ones.
-public final class Succession implements StartHooks {
+/// Each member with a peer port has one, so that it stops when it hears of a successor. Only a member with
+/// `--cluster-commands` takes part in plans. The starting thread calls the methods, unless they say otherwise.
+public final class Succession {
   /// The directory of a founder's draft, in the data directory.
   public static final String DRAFT = "successor";
 
-  private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
   /// In election timeouts: how long a member that is not ready waits for a leader before it accepts an operator.
   private static final int LEADER_WAIT = 3;
-  private static final long STOP_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /// Hears what concerns the ports of the member.
+  public interface Listener {
+    Listener NONE = new Listener() {};
+
+    default void entered(StartState state) {}
+
+    /// @param commands what even a member that is not ready must serve from now on, because it has data and has long
+    ///     waited for a leader. Null when that ends
+    default void leaderless(@Nullable CommandService commands) {}
+  }
 
   private final World world;
   private final MemberConfig config;
   private final OwnState own;
-  private final Machines machines;
+  private final StateQueries queries;
   private final Founder founder;
   private final CommandService commands;
-  private final Consumer<@Nullable CommandService> onLeaderless;
-  private final Set<List<String>> openCalls = ConcurrentHashMap.newKeySet();
-  private volatile @Nullable Loop loop;
-  private volatile Runnable wake = () -> {};
+  private final Listener listener;
+  private volatile StateQueries.Listener running = StateQueries.Listener.STARTING;
   private volatile boolean isClosed;
+  private volatile long leaderSeenNanos;
   // Owned by the owner of `own`.
   private @Nullable Pledges pledges;
-  private long leaderSeenNanos;
   private boolean isLeaderless;
 
   /// @param config the member's flags
   /// @param links are closed with this object
   /// @param backup null if the member has none
-  /// @param onLeaderless gets [#commands] when the member has data and has long waited for a leader, and null when that
-  ///     ends. Meanwhile even a member that is not ready must accept these calls
   public Succession(
-      World world, MemberConfig config, StartupLinks links, @Nullable BackupAccess backup, Credentials credentials,
-      Consumer<@Nullable CommandService> onLeaderless) {
-    this.world = world;
+      MemberContext context, MemberConfig config, StartupLinks links, @Nullable BackupAccess backup,
+      Listener listener) {
+    MemberSettings.Builder settings = PeerSettings.of(config);
+    if (backup != null) {
+      backup.describe(settings);
+    }
+    this.world = context.world();
     this.config = config;
-    this.own = new OwnState(world, config, backup != null);
-    this.machines = new Machines(links, config, own, () -> wake.run());
-    this.founder = new Founder(world, config, own, machines, backup, () -> isClosed);
-    this.commands = new CommandService(world, machines, backup, new RootCheck(credentials));
-    this.onLeaderless = onLeaderless;
+    this.own = new OwnState(world, config, settings.build(), context.memory().keyBytesMax(), listener::entered);
+    this.queries = new StateQueries(links, config, own, () -> running);
+    this.founder = new Founder(world, config, own, queries, backup, this::isClosed);
+    this.commands =
+        new CommandService(world, queries, backup, new RootCheck(context.credentials()), this::leaderlessNanos);
+    this.listener = listener;
     this.leaderSeenNanos = world.clock().nanos();
   }
 
+  /// Any thread.
   public CommandService commands() {
     return commands;
   }
 
-  public Roles roles() {
-    return new Roles(config, own::lineage);
+  /// Any thread.
+  public StartStatus status() {
+    return own.status();
   }
 
-  private boolean isActive() {
-    return config.healing().allowsCommands() || own.lineage().getPlanId() != 0;
+  /// Any thread.
+  public Lineage lineage() {
+    return own.lineage();
   }
 
   private Pledges pledges() {
@@ -102,165 +105,123 @@ public final class Succession implements StartHooks {
 
   // ---- During the start ----
 
-  @Override
-  public Lineage lineage() {
-    return own.lineage();
+  public void begin(HealingLog log) throws IOException {
+    pledges = new Pledges(founder, log);
+    own.load();
+    status().begin();
   }
 
-  @Override
-  public boolean begin(HealingLog log) throws IOException {
-    if (pledges == null) {
-      pledges = new Pledges(founder, log);
-    }
-    return pledges().resume(() -> noteLeader(false));
+  /// For a member that starts as etcd does. It cannot replace its data, so it refuses to start on that of a replaced
+  /// cluster.
+  public Startup guard(Startup plain) {
+    return (startWorld, startConfig, log) -> {
+      begin(log);
+      Startup.Result started = plain.open(startWorld, startConfig, log);
+      Bootstrap boot = started.boot();
+      try {
+        own.match(boot);
+        if (own.isReplaced(boot.clusterId())) {
+          status().moveTo(StartState.FENCED);
+          Obstacle fenced = Obstacles.replacedWithoutFlag(status().roles().describeReplacement(boot.clusterId()));
+          log.report(HealingStep.FENCED, fenced.getWhy(), fenced.getNext());
+          throw new StartupException(fenced.getWhy() + "; " + fenced.getNext());
+        }
+      } catch (IOException | RuntimeException e) {
+        boot.close();
+        throw e;
+      }
+      status().moveTo(StartState.RUNNING);
+      return started;
+    };
   }
 
-  @Override
+  public boolean hasCommittedPlan() throws IOException {
+    return founder.draft().committed() != null;
+  }
+
+  public void installCommittedPlan() throws IOException {
+    pledges().installCommittedPlan();
+  }
+
+  /// Before the data is opened.
+  public void discardLeftovers() throws IOException {
+    own.set(new Data.Opening());
+    pledges().discardLeftovers();
+  }
+
   public void serve(PeerMethods methods) {
-    if (config.healing().allowsCommands()) {
-      methods.answer(Machines.STATE, machines::answer);
-    }
+    methods.answer(StateQueries.STATE, queries::answer);
   }
 
-  @Override
+  /// @param boot null if the member has no usable data
   public void opened(@Nullable Bootstrap boot) throws IOException {
     if (boot != null) {
       own.match(boot);
     }
-    if (Lineages.idOf(own.pledge()) != 0) {
-      pledges().stop(boot);
-      throw new StartAgainException();
-    }
-    own.set(Data.AtRest.of(boot, MemberState.Phase.WAITING));
     own.measure();
     own.report("");
-  }
-
-  @Override
-  public void heard(List<MemberStatus> statuses) throws IOException {
-    if (isActive()) {
-      statuses.forEach(status -> own.hear(status.getLineage()));
-      noteLeader(statuses.stream().anyMatch(MemberStatus::getIsLeader));
-      if (pledges().adopt() || pledges().considerOffer(false)) {
-        throw new StartAgainException();
-      }
+    if (!isPledged()) {
+      own.set(Data.AtRest.of(boot, MemberState.Phase.WAITING));
     }
   }
 
-  @Override
-  public void waits(@Nullable Obstacle obstacle) {
-    own.report(obstacle == null ? "" : obstacle.getWhy() + "; " + obstacle.getNext());
+  public boolean isPledged() {
+    return Lineages.idOf(own.pledge()) != 0;
   }
 
-  private void noteLeader(boolean hasLeader) {
+  /// @param boot null if the member has no usable data. The caller then closes it
+  public HeldPledge holdPledge(@Nullable Bootstrap boot) throws IOException {
+    return pledges().hold(boot);
+  }
+
+  public void hear(List<MemberStatus> statuses) {
+    statuses.forEach(status -> own.hear(status.getLineage()));
+    noteLeader(statuses.stream().anyMatch(MemberStatus::getIsLeader));
+  }
+
+  /// Records a lineage or a plan that the member has heard of.
+  ///
+  /// @return whether the member must open its data anew
+  public boolean followPeers() throws IOException {
+    return pledges().adopt() || pledges().considerOffer();
+  }
+
+  /// Opens the client port for an operator, or closes it. On the thread that owns the lineage.
+  public void noteLeader(boolean hasLeader) {
     if (hasLeader) {
       leaderSeenNanos = world.clock().nanos();
     }
-    boolean isLong = world.clock().nanos() - leaderSeenNanos >= LEADER_WAIT * config.raft().electionNanos();
-    if (isLeaderless != (isLong && config.healing().allowsCommands() && own.data().rights() != null)) {
-      isLeaderless = !isLeaderless;
-      onLeaderless.accept(isLeaderless ? commands : null);
+    boolean acceptsOperator =
+        config.healing().allowsCommands()
+            && status().state().clients() != StartState.Clients.NONE
+            && leaderlessNanos() >= LEADER_WAIT * config.raft().electionNanos()
+            && own.data().rights() != null;
+    if (isLeaderless != acceptsOperator) {
+      isLeaderless = acceptsOperator;
+      listener.leaderless(acceptsOperator ? commands : null);
     }
+  }
+
+  private long leaderlessNanos() {
+    return world.clock().nanos() - leaderSeenNanos;
   }
 
   // ---- In the running member ----
 
-  public Extension extension(MemberView local, MemberActions actions) {
-    return new Extension() {
-      @Override
-      public void start() {
-        if (isActive()) {
-          run(local, actions);
-        } else {
-          machines.links().close();
-        }
-      }
-
-      @Override
-      public void stop(boolean hasApplyLoopEnded) throws InterruptedException {
-        close();
-        Loop owner = loop;
-        if (owner != null) {
-          owner.awaitStopped(STOP_NANOS); // a thread that still waits for the backup is left to end by itself
-        }
-      }
-    };
+  public RunningMember extension(MemberView local, MemberActions actions) {
+    RunningMember member = new RunningMember(this, queries, pledges(), local, actions);
+    running = member;
+    return member;
   }
 
-  private void run(MemberView local, MemberActions actions) {
-    Loop owner = world.loops().loop("succession", Integer.MAX_VALUE, () -> {}, this::failed);
-    loop = owner;
-    own.set(new Data.Running(local, local.position().index()));
-    own.report("");
-    wake = () -> owner.execute(() -> step(local, actions));
-    if (config.healing().allowsCommands()) {
-      local.answer(Machines.STATE, machines::answer);
-    }
-    new Demotion(local, actions, new HealthReader(local), roles()).start();
-    owner.execute(() -> round(owner, local, actions));
+  boolean isClosed() {
+    return isClosed;
   }
 
-  private void round(Loop timer, MemberView local, MemberActions actions) {
-    for (PeerState peer : local.peers().peers()) {
-      MemberStatus status = peer.status();
-      if (status != null && status.hasLineage()) {
-        own.hear(status.getLineage());
-      }
-    }
-    noteLeader(own.now().getHasLeader());
-    step(local, actions);
-    callAbsentMachines(local);
-    timer.schedule(local.electionNanos(), () -> round(timer, local, actions));
-  }
-
-  private void step(MemberView local, MemberActions actions) {
-    if (isClosed || !(own.data() instanceof Data.Running)) {
-      return;
-    }
-    boolean mustStop = false;
-    try {
-      mustStop = own.hasHeardOfSuccessor(local.clusterId()); // also if the disk is too full to record that
-      pledges().adopt();
-      mustStop =
-          mustStop
-              || own.lineage().getAncestorIdsList().contains(local.clusterId())
-              || pledges().considerOffer(local.storage().hasMemoryForCopy());
-    } catch (IOException | RuntimeException e) {
-      failed(e);
-    }
-    if (mustStop) {
-      own.set(new Data.Opening());
-      actions.abandon();
-    }
-  }
-
-  /// A machine that is no member may run an ancestor, or be empty and about to found a cluster.
-  private void callAbsentMachines(MemberView local) {
-    List<ClusterMember> members = local.state().membership().members();
-    for (Machine machine : own.lineage().getMachinesList()) {
-      List<String> urls = List.copyOf(machine.getPeerUrlsList());
-      if (Statuses.memberAt(members, urls) == null && openCalls.add(urls)) {
-        machines.ask(
-            urls, machines.query(),
-            Reply.after(() -> openCalls.remove(urls), Reply.of(state -> own.hear(state.getLineage()), why -> {})));
-      }
-    }
-  }
-
-  private void failed(Throwable cause) {
-    if (!isClosed) {
-      LOG.atWarn().addKeyValue("error", cause.toString()).log("failed to take part in `etcdctl cluster`");
-    }
-  }
-
-  /// For a start that has failed. A second call does nothing.
+  /// Any thread. A second call does nothing.
   public void close() {
     isClosed = true;
     commands.close();
-    machines.links().close();
-    Loop running = loop;
-    if (running != null) {
-      running.stop();
-    }
+    queries.links().close();
   }
 }

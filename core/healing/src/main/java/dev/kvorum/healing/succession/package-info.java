@@ -1,7 +1,8 @@
 /// `etcdctl cluster restore`, `recover` and `switchover` (ADR 27): start at [Succession].
 ///
-/// [CommandService] answers the operator, with the pure functions `PlanRules` and `ProgressRules`. `Pledges` and
-/// `Founder` carry a plan out. The package `join` brings the members into their new places.
+/// [CommandService] answers the operator. `Planner` gathers the evidence for a plan, and the pure functions
+/// `EndpointRules`, `TimelineRules`, `PlanRules` and `ProgressRules` judge it. `Pledges` and `Founder` carry a plan
+/// out. `Fence` stops a member whose cluster has been replaced.
 @NullMarked
 package dev.kvorum.healing.succession;
 

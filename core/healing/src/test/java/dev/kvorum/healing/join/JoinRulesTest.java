@@ -134,6 +134,6 @@ class JoinRulesTest {
         new ClusterHealth(CLUSTER, 1, input.isLeaderHealthy(), membership, statuses, etcdMembers, kinds);
     MemberConfig caller = config(input.callerUrl(), 1).withCluster(cluster -> cluster.withLearnersMax(2));
     JoinRequest request = JoinService.request(caller, input.kind(), CALLER, 100);
-    return new JoinRules(LEADER, health, 100, request).decide();
+    return new JoinRules(LEADER, health, 100, request, null).decide();
   }
 }

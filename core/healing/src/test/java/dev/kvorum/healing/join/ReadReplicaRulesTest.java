@@ -99,7 +99,7 @@ class ReadReplicaRulesTest {
         new ClusterHealth(CLUSTER, 1, true, membership, statuses, Set.of(), Map.of(2L, LearnerKind.JOINING));
     JoinRequest request = JoinService.request(withLimit(config(CALLER, 1), 3), JoinRequest.Kind.ADD, CALLER, 100);
 
-    assertThat(new JoinRules(withLimit(config(1, 1), 3), health, 100, request).decide())
+    assertThat(new JoinRules(withLimit(config(1, 1), 3), health, 100, request, null).decide())
         .isInstanceOf(answeringId == 2 ? JoinRules.Decision.Refuse.class : JoinRules.Decision.AddLearner.class);
   }
 
@@ -141,7 +141,7 @@ class ReadReplicaRulesTest {
     MembershipView membership = new MembershipView(members, List.of(), null, DowngradeInfo.NONE);
     ClusterHealth health = new ClusterHealth(CLUSTER, 1, true, membership, statuses, Set.of(), kinds);
     JoinRequest request = JoinService.request(caller, JoinRequest.Kind.ADD, CALLER, 100);
-    return new JoinRules(withLimit(config(1, 1), limit), health, 100, request).decide()
+    return new JoinRules(withLimit(config(1, 1), limit), health, 100, request, null).decide()
         instanceof JoinRules.Decision.AddLearner;
   }
 

@@ -2,11 +2,13 @@ package dev.kvorum.healing.succession;
 
 import static dev.kvorum.healing.succession.TestStates.CLUSTER;
 import static dev.kvorum.healing.succession.TestStates.empty;
+import static dev.kvorum.healing.succession.TestStates.joined;
 import static dev.kvorum.healing.succession.TestStates.log;
 import static dev.kvorum.healing.succession.TestStates.replies;
 import static dev.kvorum.healing.succession.TestStates.running;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.api.healingpb.Machine;
 import dev.kvorum.api.healingpb.MemberState;
 import dev.kvorum.testing.Combinations;
 import java.util.List;
@@ -51,6 +53,15 @@ class ClusterSurveyTest {
     assertThat(ClusterSurvey.bestData(List.of(old, later), List.of(88L, CLUSTER))).isEqualTo(later);
     assertThat(ClusterSurvey.bestData(List.of(old, damaged), List.of(88L, CLUSTER))).isEqualTo(old);
     assertThat(ClusterSurvey.bestData(List.of(later, empty(3).build()), List.of(CLUSTER))).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPlanLeavesOutARemovedMemberUnlessItWasJoining(boolean wasJoining) {
+    MemberState.Builder member = joined(1, 2).addRemovedIds(3);
+    member.addKnownMembersBuilder().setMember(running(3, 5, 5).getMembers(2)).setIsJoining(wasJoining);
+    List<String> names = new ClusterSurvey(replies(member)).machines().stream().map(Machine::getName).toList();
+    assertThat(names).contains("m1", "m2", "m4", "m5").hasSize(wasJoining ? 5 : 4);
   }
 
   @Test

@@ -3,12 +3,12 @@ package dev.kvorum.healing.succession;
 import static dev.kvorum.healing.succession.TestStates.CLUSTER;
 import static dev.kvorum.healing.succession.TestStates.PLAN;
 import static dev.kvorum.healing.succession.TestStates.empty;
-import static dev.kvorum.healing.succession.TestStates.joined;
 import static dev.kvorum.healing.succession.TestStates.recovery;
 import static dev.kvorum.healing.succession.TestStates.running;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.healingpb.Lineage;
+import dev.kvorum.api.healingpb.MemberState;
 import dev.kvorum.testing.Combinations;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,16 +16,30 @@ import org.junit.jupiter.api.Test;
 class LineagesTest {
   private final Lineage successor = recovery().getResult();
 
+  private boolean follows(MemberState.Builder member) {
+    Lineage own = Lineages.of(member.build());
+    return Lineages.afterHearing(own, successor, member.build()).getPlanId() == successor.getPlanId();
+  }
+
   @Test
-  void aReturningMemberFollowsTheSuccessorAndACloneOrAStrangerDoesNot() {
-    Lineage sibling = successor.toBuilder().setClusterId(88).setPlanId(8).build();
-    assertThat(List.of(running(3, 5, 5), empty(3))).allMatch(member -> Lineages.concerns(successor, member.build()));
-    assertThat(
-            List.of(
-                running(9, 5, 5), empty(9), running(3, 5, 5).setTokenHash(2), empty(3).setTokenHash(2),
-                running(3, 5, 5).setClusterId(88), running(3, 5, 5).setLineage(sibling), joined(2, 2)))
-        .noneMatch(member -> Lineages.concerns(successor, member.build()));
-    assertThat(Lineages.concerns(Lineage.getDefaultInstance(), empty(3).build())).isFalse();
+  void aReturningMemberFollowsTheSuccessorWhateverItsTokenAndACloneOrAStrangerDoesNot() {
+    assertThat(List.of(running(3, 5, 5), empty(3), running(3, 5, 5).setTokenHash(2))).allMatch(this::follows);
+    MemberState.Builder forced = running(1, 1, 1).setTokenHash(2);
+    assertThat(List.of(running(9, 5, 5), empty(9), forced, empty(3).setTokenHash(2), running(3, 5, 5).setClusterId(88)))
+        .noneMatch(this::follows);
+  }
+
+  @Test
+  void ofTwoSuccessorsTheLaterOneReplacesTheOtherOnBothSides() {
+    Lineage later =
+        successor.toBuilder().setClusterId(88).setPlanId(8).setFoundedAtMillis(1_000).setRevision(1).build();
+    assertThat(List.of(Lineages.merge(successor, later), Lineages.merge(later, successor)))
+        .containsOnly(
+            later.toBuilder()
+                .clearAncestorIds()
+                .addAllAncestorIds(List.of(successor.getClusterId(), CLUSTER))
+                .setRevision(successor.getRevision())
+                .build());
   }
 
   @Test

@@ -12,6 +12,7 @@ import static dev.kvorum.healing.succession.TestStates.pledged;
 import static dev.kvorum.healing.succession.TestStates.recovery;
 import static dev.kvorum.healing.succession.TestStates.rules;
 import static dev.kvorum.healing.succession.TestStates.running;
+import static dev.kvorum.healing.succession.TestStates.settings;
 import static dev.kvorum.healing.succession.TestStates.urls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,6 +21,7 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.clusterpb.ClusterCommand;
 import dev.kvorum.api.healingpb.Lineage;
 import dev.kvorum.api.healingpb.Machine;
+import dev.kvorum.api.healingpb.MemberSettings;
 import dev.kvorum.api.healingpb.MemberState;
 import dev.kvorum.api.healingpb.MemberState.Phase;
 import dev.kvorum.api.healingpb.Plan;
@@ -36,13 +38,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PlanRulesTest {
   private static final ClusterCommand FOUNDER_LOST = RECOVER.toBuilder().setIsFounderLost(true).build();
+  private static final MemberSettings FLAGLESS = settings().setAllowsCommands(false).build();
 
-  /// In the order of [CommandService].
+  /// In the order of [Planner].
   private static Plan plan(PlanRules rules) {
     rules.requireCurrentRights();
     assertThat(rules.unfinished()).isNull();
     rules.requireFitCluster();
-    return rules.plan(null, 6, 10);
+    return rules.plan(BackupEvidence.NONE, 6, 10, 0);
   }
 
   private static void assertRefused(String why, ClusterCommand command, MemberState.Builder... states) {
@@ -112,8 +115,9 @@ class PlanRulesTest {
   @ParameterizedTest
   @CsvSource({"2, 1, false", "4, 1, false", "5, 1, true", "3, 2, true"})
   void theBackupIsTheSourceOnlyIfTheLogLacksItsEnd(long index, long term, boolean isSource) {
-    BackupAccess.Point end = new BackupAccess.Point("h", CLUSTER, index, term, 3, "", 0, 50);
-    Plan plan = rules(RECOVER, running(1, 3, 3).setLog(log(2, "1111"))).plan(end, PLAN, 9);
+    BackupAccess.Point end = new BackupAccess.Point("h", CLUSTER, index, term, 3, "", 0);
+    BackupEvidence evidence = new BackupEvidence(end, new BackupAccess.Listing(List.of(), 50), List.of(), 0, 0);
+    Plan plan = rules(RECOVER, running(1, 3, 3).setLog(log(2, "1111"))).plan(evidence, PLAN, 9, 0);
     assertThat(plan.hasBackupEnd()).isEqualTo(isSource);
     assertThat(plan.getHistory()).isEqualTo(isSource ? "h" : "");
     assertThat(plan.getResult().getRevision()).isEqualTo(50 + RestoreSource.REVISION_BUMP);
@@ -127,6 +131,7 @@ class PlanRulesTest {
     assertRefused("m2 is starting or stopping", RECOVER, own, empty(2).setPhase(Phase.OPENING));
     assertRefused("m2 runs with --force-new-cluster", RECOVER, own, running(2, 5, 5).setHasForceFlag(true));
     assertRefused("m2 has another --initial-cluster-token", RECOVER, own, running(2, 5, 5).setTokenHash(2));
+    assertRefused("m2 lacks --cluster-commands", RECOVER, own, running(2, 5, 5).setSettings(FLAGLESS));
     assertRefused("m2 has a leader", RECOVER, own, led(2, 5, 5));
     assertRefused("m2 has no room", RECOVER, own, running(2, 5, 5).setFreeBytes(99));
     assertRefused("--voters names \"m2\"", RECOVER.toBuilder().addVoters("m2").build(), own);
@@ -140,7 +145,7 @@ class PlanRulesTest {
     assertRefused("no read replica", SWITCHOVER, led(1, 1, 1));
     assertRefused("--max-learners=5", SWITCHOVER, led(1, 1, 2).setLearnersMax(1), led(2, 1, 2));
     assertRefused("m1 has no room", SWITCHOVER, led(1, 1, 2).setFreeBytes(99), led(2, 1, 2));
-    ClusterSurvey withEtcd = new ClusterSurvey(new Machines.Replies(List.of(own.build()), List.of(urls(2))));
+    ClusterSurvey withEtcd = new ClusterSurvey(new StateQueries.Replies(List.of(own.build()), List.of(urls(2))));
     assertThatThrownBy(() -> plan(new PlanRules(RECOVER, withEtcd))).hasMessageContaining("runs etcd or an older");
   }
 
@@ -163,9 +168,38 @@ class PlanRulesTest {
   }
 
   @Test
+  void aRefusalForRoomNamesTheSpaceThatIsNeededAndThatIsFree() {
+    MemberState.Builder full = running(1, 3, 3).setFreeBytes(0).setDiskFreeBytes(60_000_000).setWalBytes(128_000_000);
+    assertRefused("needs 128 MB for the database and a new WAL, and has 60 MB free", RECOVER, full);
+  }
+
+  @Test
+  void aHigherBumpReplacesTheUsualOne() {
+    ClusterCommand command = RECOVER.toBuilder().setBumpRevision(5_000_000_000L).build();
+    assertThat(plan(rules(command, running(1, 3, 3))).getResult().getRevision()).isEqualTo(5_000_000_001L);
+  }
+
+  @Test
+  void aFencedMemberWithoutTheFlagIsInNobodysWay() {
+    MemberState.Builder fenced = running(3, 5, 5).setPhase(Phase.WAITING).setSettings(FLAGLESS);
+    Plan plan = plan(rules(RECOVER, joined(2, 2).setHasLeader(false), fenced));
+    assertThat(Lineages.participants(plan.getResult())).extracting(Machine::getName).containsExactly("m2");
+  }
+
+  @Test
+  void aPlanRepeatsTheDifferencesOfAbsentMembersAndNamesThoseWhoseSettingsAreUnknown() {
+    MemberState.Builder survivor = running(1, 3, 3).setSettings(settings());
+    survivor.addKnownMembersBuilder().setMember(survivor.getMembers(1)).setSettings(FLAGLESS);
+    PlanRules rules = rules(RECOVER, survivor);
+    assertThat(new PlanText(plan(rules), rules.survey(), BackupEvidence.NONE).summary().getWarningsList())
+        .anyMatch(warning -> warning.startsWith("Member m2: --self-heal or --cluster-commands is missing"))
+        .anyMatch(warning -> warning.startsWith("The settings of these members are unknown: m3."));
+  }
+
+  @Test
   void aPlanWarnsOfASingleVoter() {
     PlanRules rules = rules(RECOVER, running(1, 3, 3));
-    assertThat(new PlanText(plan(rules), rules.survey(), null).summary().getWarningsList())
+    assertThat(new PlanText(plan(rules), rules.survey(), BackupEvidence.NONE).summary().getWarningsList())
         .anyMatch(warning -> warning.contains("only one voter"));
   }
 

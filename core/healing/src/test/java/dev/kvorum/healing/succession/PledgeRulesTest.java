@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class PledgeRulesTest {
   private final Plan plan = recovery();
 
-  private static @Nullable String objection(Plan plan, Machines.Replies pledged, MemberState.Builder... returned) {
+  private static @Nullable String objection(Plan plan, StateQueries.Replies pledged, MemberState.Builder... returned) {
     return PledgeRules.objection(plan, pledged, replies(returned).states());
   }
 
@@ -50,7 +50,7 @@ class PledgeRulesTest {
 
   @Test
   void theFounderObjectsIfALostMemberHasReturnedWithALeaderOrWithLaterWrites() {
-    Machines.Replies pledged = replies(pledged(1), pledged(2));
+    StateQueries.Replies pledged = replies(pledged(1), pledged(2));
     assertThat(objection(plan, pledged, running(3, 5, 5), empty(4))).isNull();
     assertThat(objection(plan, pledged, running(3, 5, 5).setClusterId(88).setHasLeader(true))).isNull();
     assertThat(objection(plan, pledged, running(3, 5, 5).setHasLeader(true))).contains("m3 has a leader again");

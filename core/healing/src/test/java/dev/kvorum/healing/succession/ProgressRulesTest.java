@@ -7,6 +7,7 @@ import static dev.kvorum.healing.succession.TestStates.pledged;
 import static dev.kvorum.healing.succession.TestStates.recovery;
 import static dev.kvorum.healing.succession.TestStates.replies;
 import static dev.kvorum.healing.succession.TestStates.running;
+import static dev.kvorum.healing.succession.TestStates.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -58,13 +59,23 @@ class ProgressRulesTest {
   }
 
   @Test
+  void aPlanIsCompleteOnlyAfterAWrite() {
+    MemberState.Builder first = joined(1, 2).setSettings(settings());
+    assertThat(decide(true, first, joined(2, 2)).getProgress()).isEqualTo("trying a write");
+    first.getWriteCheckBuilder().setPlanId(PLAN).setFailure("database space exceeded");
+    assertThatThrownBy(() -> decide(true, first, joined(2, 2))).hasMessageContaining("refuses writes: database space");
+    first.getWriteCheckBuilder().clearFailure();
+    assertThat(decide(false, first, joined(2, 2)).getState()).isEqualTo(CommandResponse.State.DONE);
+  }
+
+  @Test
   void aWaitAndAFailureNameTheirCause() {
     assertThat(decide(true, pledged(2)).getProgress()).contains("Start m1", "--founder-lost");
     assertThat(decide(true, joined(1, 1), pledged(2).setActivity("no room")).getProgress()).contains("m2 (no room)");
     assertThatThrownBy(() -> decide(false, running(1, 5, 5))).hasMessageContaining("interrupted");
     assertThatThrownBy(() -> decide(false, running(1, 5, 5).setFailedPlanId(PLAN).setFailure("wrong key")))
         .hasMessageContaining("wrong key");
-    Lineage rival = recovery().getResult().toBuilder().setPlanId(8).setClusterId(88).build();
+    Lineage rival = recovery().getResult().toBuilder().setPlanId(8).setClusterId(88).setFoundedAtMillis(9).build();
     assertThatThrownBy(() -> decide(false, pledged(1), empty(2).setLineage(rival)))
         .hasMessageContaining("another recovery has taken effect");
   }

@@ -4,6 +4,7 @@ import dev.kvorum.api.clusterpb.ClusterCommand;
 import dev.kvorum.api.clusterpb.ClusterCommand.Kind;
 import dev.kvorum.api.healingpb.Lineage;
 import dev.kvorum.api.healingpb.LogOutline;
+import dev.kvorum.api.healingpb.MemberSettings;
 import dev.kvorum.api.healingpb.MemberState;
 import dev.kvorum.api.healingpb.MemberState.Phase;
 import dev.kvorum.api.healingpb.Plan;
@@ -40,6 +41,11 @@ final class TestStates {
         .setTokenHash(1).setFreeBytes(100).setLearnersMax(5).setHasBackup(true);
   }
 
+  /// The settings of a member that takes part in commands.
+  static MemberSettings.Builder settings() {
+    return MemberSettings.newBuilder().setTokenHash(1).setAllowsCommands(true).setLearnersMax(5);
+  }
+
   /// @param terms one digit for each entry
   static LogOutline log(long commitIndex, String terms) {
     LogOutline.Builder log = LogOutline.newBuilder().setCommitIndex(commitIndex).setLastIndex(terms.length());
@@ -48,8 +54,8 @@ final class TestStates {
     return log.build();
   }
 
-  static Machines.Replies replies(MemberState.Builder... states) {
-    return new Machines.Replies(Stream.of(states).map(MemberState.Builder::build).toList(), List.of());
+  static StateQueries.Replies replies(MemberState.Builder... states) {
+    return new StateQueries.Replies(Stream.of(states).map(MemberState.Builder::build).toList(), List.of());
   }
 
   static PlanRules rules(ClusterCommand command, MemberState.Builder... states) {
@@ -58,7 +64,7 @@ final class TestStates {
 
   /// Members 1 and 2 have survived of five voters, and member 1 founds.
   static Plan recovery() {
-    return rules(RECOVER, running(1, 5, 5), running(2, 5, 5)).plan(null, PLAN, 9);
+    return rules(RECOVER, running(1, 5, 5), running(2, 5, 5)).plan(BackupEvidence.NONE, PLAN, 9, 0);
   }
 
   static MemberState.Builder pledged(long n) {

@@ -10,6 +10,7 @@ import dev.kvorum.api.doctor.ExaminedMember;
 import dev.kvorum.api.doctor.MemberFacts;
 import dev.kvorum.api.doctor.MemberLink;
 import dev.kvorum.api.doctor.NetworkFacts;
+import dev.kvorum.api.doctor.RecoveryFacts;
 import dev.kvorum.api.doctor.Step;
 import dev.kvorum.api.inspectpb.ClientDelay;
 import dev.kvorum.api.inspectpb.CommandStep;
@@ -22,6 +23,7 @@ import dev.kvorum.api.inspectpb.PeerFacts;
 import dev.kvorum.api.inspectpb.PeerLink;
 import dev.kvorum.api.inspectpb.ReportResponse;
 import dev.kvorum.member.MemberView;
+import dev.kvorum.member.peer.PeerSettings;
 import dev.kvorum.state.alarm.AlarmMember;
 import dev.kvorum.state.alarm.AlarmType;
 import dev.kvorum.state.membership.ClusterMember;
@@ -127,7 +129,7 @@ record ClusterReport(MemberView local, FactsSurvey.Result survey, boolean isRoot
     PeerFacts told = survey.answers().get(member.id());
     MemberFacts facts =
         told != null && told.getMemberId() == member.id() && told.getClusterId() == local.clusterId()
-            ? decode(told)
+            ? decode(member.name(), told)
             : null;
     return new ExaminedMember(
         member.id(), member.name(), member.clientUrls(), member.isLearner(),
@@ -135,7 +137,7 @@ record ClusterReport(MemberView local, FactsSurvey.Result survey, boolean isRoot
         facts != null || survey.withoutFacts().contains(member.id()), facts);
   }
 
-  private MemberFacts decode(PeerFacts told) {
+  private MemberFacts decode(String name, PeerFacts told) {
     Latencies syncs = Latencies.of(told.getSyncs());
     return new MemberFacts(
         new MemberFacts.Raft(
@@ -164,7 +166,15 @@ record ClusterReport(MemberView local, FactsSurvey.Result survey, boolean isRoot
         new NetworkFacts(
             told.getLinksList().stream().map(this::decode).toList(), told.getHeartbeatNanos(),
             told.getElectionNanos()),
-        told.getAllowsCommands(), told.getInitialMembers());
+        told.getAllowsCommands(), told.getInitialMembers(), recoveryFacts(name, told));
+  }
+
+  private static RecoveryFacts recoveryFacts(String name, PeerFacts told) {
+    return new RecoveryFacts(
+        told.hasSettings() ? PeerSettings.decode(name, told.getIsReadReplica(), told.getSettings()) : null,
+        told.getWaitingPeersList().stream()
+            .map(peer -> new RecoveryFacts.WaitingPeer(peer.getName(), peer.getState(), peer.getReason()))
+            .toList());
   }
 
   private NetworkFacts.Link decode(PeerLink told) {

@@ -17,6 +17,7 @@ import dev.kvorum.env.Clock;
 import dev.kvorum.inspect.activity.ActivityRecorder;
 import dev.kvorum.inspect.common.Inspection;
 import dev.kvorum.member.MemberView;
+import dev.kvorum.member.RecoveryView;
 import dev.kvorum.member.peer.PeerMethod;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Reply;
@@ -38,13 +39,13 @@ public final class DiagnosisService {
 
   public DiagnosisService(
       Inspection inspection, ActivityRecorder activity, CertificateSource certificates,
-      @Nullable ContinuousBackup backup) {
+      @Nullable ContinuousBackup backup, @Nullable RecoveryView recovery) {
     this.inspection = inspection;
     this.local = inspection.local();
     this.clock = local.world().clock();
     this.sampler = new Sampler(local);
     this.backup = backup;
-    this.survey = new FactsSurvey(inspection, new LocalFacts(local, sampler, activity, certificates, backup));
+    this.survey = new FactsSurvey(inspection, new LocalFacts(local, sampler, activity, certificates, backup, recovery));
     local.answer(
         TIMELINE, (query, reply) -> reply.complete(Timelines.of(sampler.readings(), sampler.nowMillis())));
   }

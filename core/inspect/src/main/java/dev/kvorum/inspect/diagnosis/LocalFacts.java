@@ -6,11 +6,13 @@ import dev.kvorum.api.doctor.DelayFacts;
 import dev.kvorum.api.doctor.MemberFacts;
 import dev.kvorum.api.doctor.MemberFacts.Growth;
 import dev.kvorum.api.doctor.NetworkFacts;
+import dev.kvorum.api.doctor.RecoveryFacts;
 import dev.kvorum.api.inspectpb.PeerCertificate;
 import dev.kvorum.api.inspectpb.PeerFacts;
 import dev.kvorum.backup.ship.ContinuousBackup;
 import dev.kvorum.inspect.activity.ActivityRecorder;
 import dev.kvorum.member.MemberView;
+import dev.kvorum.member.RecoveryView;
 import dev.kvorum.member.config.AutoCompaction;
 import dev.kvorum.member.config.RaftOptions;
 import dev.kvorum.member.consensus.RaftStatus;
@@ -33,16 +35,18 @@ final class LocalFacts {
   private final ActivityRecorder activity;
   private final CertificateSource certificateSource;
   private final @Nullable ContinuousBackup backup;
+  private final @Nullable RecoveryView recovery;
   private final long startedAtNanos;
 
   LocalFacts(
       MemberView local, Sampler sampler, ActivityRecorder activity, CertificateSource certificates,
-      @Nullable ContinuousBackup backup) {
+      @Nullable ContinuousBackup backup, @Nullable RecoveryView recovery) {
     this.local = local;
     this.sampler = sampler;
     this.activity = activity;
     this.certificateSource = certificates;
     this.backup = backup;
+    this.recovery = recovery;
     this.startedAtNanos = local.world().clock().nanos();
   }
 
@@ -75,6 +79,7 @@ final class LocalFacts {
     addShortages(facts, now, earlier);
     addDelays(facts, now, earlier);
     addNetwork(facts, now, earlier);
+    addRecovery(facts);
     local.quotas().status().forEach(status -> facts.addQuotas(QuotaReport.encode(status)));
     facts.setQuotaFileError(local.quotas().fileError());
     for (Certificate certificate : certificates) {
@@ -190,6 +195,15 @@ final class LocalFacts {
 
   private static Reading oldestWithin(long seconds, Reading now, List<Reading> earlier) {
     return earlier.stream().filter(each -> seconds(now.nanos() - each.nanos()) <= seconds).findFirst().orElse(now);
+  }
+
+  private void addRecovery(PeerFacts.Builder facts) {
+    if (recovery != null) {
+      facts.setSettings(recovery.settings());
+      for (RecoveryFacts.WaitingPeer peer : recovery.waitingPeers()) {
+        facts.addWaitingPeersBuilder().setName(peer.name()).setState(peer.state()).setReason(peer.reason());
+      }
+    }
   }
 
   private void addBackup(PeerFacts.Builder facts, Reading now) {

@@ -49,7 +49,11 @@ public final class AppliedState {
   }
 
   public boolean hasLeases() {
-    return machine.leases().hasAny();
+    return leaseCount() > 0;
+  }
+
+  public int leaseCount() {
+    return machine.leases().count();
   }
 
   /// See [dev.kvorum.state.lease.Leases#roughKeyCount].

@@ -55,9 +55,9 @@ public final class StateMemory {
     return crowded;
   }
 
-  /// Whether as many keys and leases again would fit.
-  public boolean hasRoomForCopy() {
-    return 2 * keyBytes <= memory.keyBytesMax();
+  /// What the keys and leases take.
+  public long keyBytes() {
+    return keyBytes;
   }
 
   public boolean hasRoomFor(Request request, Supplier<KvView> views) {

@@ -33,8 +33,8 @@ public record MemberDirectory(Disk disk, MemberConfig config) {
 
     /// There is no WAL.
     ///
-    /// @param candidateId see [MemberDirectory#candidateId]; 0 for none
-    record Empty(long candidateId) implements State {}
+    /// @param offeredId see [MemberDirectory#offeredId]; 0 for none
+    record Empty(long offeredId) implements State {}
 
     /// The member has found that its restored keys differ from those of the cluster.
     record Refused() implements State {}
@@ -50,7 +50,7 @@ public record MemberDirectory(Disk disk, MemberConfig config) {
     if (disk.exists(file(DAMAGED))) {
       return new State.Damaged(disk.exists(config.dbFile()) || Wal.exists(disk, config.walDir()));
     } else if (!Wal.exists(disk, config.walDir())) {
-      return new State.Empty(candidateId().first());
+      return new State.Empty(offeredId().first());
     } else if (disk.exists(file(RESTORE_REFUSED))) {
       return new State.Refused();
     }
@@ -58,7 +58,7 @@ public record MemberDirectory(Disk disk, MemberConfig config) {
   }
 
   /// An ID that this member has offered to the others, and has not yet used in Raft.
-  public NumberMarker candidateId() {
+  public NumberMarker offeredId() {
     return new NumberMarker(disk, config.memberDir(), "candidate-");
   }
 

@@ -87,6 +87,11 @@ public record MemberConfig(
     return memberDir().resolve("succession");
   }
 
+  /// Holds the last known IDs and settings of the other members.
+  public Path knownMembersFile() {
+    return memberDir().resolve("known-members");
+  }
+
   public Path checksumFile() {
     return memberDir().resolve("db-checksums");
   }

@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -90,6 +91,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   // Set before the start.
   private Reads reads;
   private Writes writes;
+  private BooleanSupplier isHeld;
 
   private boolean unflushed;
   private boolean soleVoter;
@@ -193,7 +195,10 @@ public final class RaftLoop implements ApplyLoop.Source {
   }
 
   /// Call it once, before any other method.
-  public void serve(Reads ownReads, Writes ownWrites) {
+  ///
+  /// @param holds while it is true, Raft does not tick, and sends, logs and applies nothing
+  public void serve(Reads ownReads, Writes ownWrites, BooleanSupplier holds) {
+    isHeld = holds;
     reads = ownReads;
     writes = ownWrites;
   }
@@ -519,13 +524,13 @@ public final class RaftLoop implements ApplyLoop.Source {
   /// its vote or its request for votes may not have left yet.
   private void tick() {
     stalls.tick();
-    if (node.isLeader() || (!stalls.isSyncing() && fastElection.allowsTick())) {
+    if (!isHeld.getAsBoolean() && (node.isLeader() || (!stalls.isSyncing() && fastElection.allowsTick()))) {
       node.tick(stalls.graceTicks());
     }
   }
 
   private void afterBatch() {
-    if (!started) {
+    if (!started || isHeld.getAsBoolean()) {
       return;
     }
     writes.propose();

@@ -11,6 +11,7 @@ public enum HealingStep {
   PLAN_ENDED(Level.WARN, "gave up a restore or a recovery"),
   SUCCESSOR_FOUNDED(Level.WARN, "founded the successor of the cluster"),
   COMMAND_FOLLOWED(Level.WARN, "following a command of an operator"),
+  FENCED(Level.ERROR, "stopped serving, because the cluster has been replaced"),
   JOINED(Level.INFO, "joining the cluster under a new ID"),
   MEMBER_REMOVED(Level.WARN, "removed the old ID of a member"),
   PROMOTED(Level.INFO, "promoted a learner"),

@@ -58,6 +58,11 @@ public final class PeerMethods {
     return Collections.unmodifiableSet(handlers.keySet());
   }
 
+  /// What a handler answers if the caller must take its method for not served.
+  public static EtcdException notServed() {
+    return EtcdException.of(GrpcCode.UNAVAILABLE, UNKNOWN_METHOD);
+  }
+
   public static boolean isNotForwarded(EtcdException refusal) {
     return refusal.text().equals(NOT_FORWARDED);
   }

@@ -21,7 +21,7 @@ class MemberDirectoryTest {
   @Test
   void eachStateOutweighsTheOneBeforeIt() throws IOException {
     assertThat(directory.read()).isEqualTo(new State.Empty(0));
-    directory.candidateId().write(0xab);
+    directory.offeredId().write(0xab);
     assertThat(directory.read()).isEqualTo(new State.Empty(0xab));
     Wal.create(disk, config.walDir(), new WalMetadata(1, 2), new WalOptions(256 << 10, 64 << 10, true)).close();
     new OriginalMark(disk, config).create();
@@ -41,7 +41,7 @@ class MemberDirectoryTest {
   /// Releases have written these files.
   @Test
   void theMarkersKeepTheirNames() throws IOException {
-    directory.candidateId().write(0xab);
+    directory.offeredId().write(0xab);
     directory.backupHistoryId().write(0xcd);
     new OriginalMark(disk, config).create();
     directory.markRestoreUnchecked();

@@ -4,6 +4,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.state.request.AuthRequest.Permission;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,10 @@ public final class AuthView {
 
   public @Nullable User user(String name) {
     return users.get(name);
+  }
+
+  public SortedSet<String> userNames() {
+    return new TreeSet<>(users.keySet());
   }
 
   /// The identity of user `name` at the current auth revision.
@@ -109,6 +114,6 @@ public final class AuthView {
 
   @Override
   public String toString() {
-    return "AuthView[enabled=" + enabled + ", revision=" + revision + ", users=" + new TreeSet<>(users.keySet()) + "]";
+    return "AuthView[enabled=" + enabled + ", revision=" + revision + ", users=" + userNames() + "]";
   }
 }

@@ -134,6 +134,12 @@ final class Restore {
     return records;
   }
 
+  /// The revision of a store without records.
+  static long compactedRevision(Backend backend) throws CorruptionException {
+    long finished = compactRevision(backend, MetaKey.FINISHED_COMPACT_REV);
+    return Math.max(1, Math.max(finished, compactRevision(backend, MetaKey.SCHEDULED_COMPACT_REV)));
+  }
+
   private static long compactRevision(Backend backend, Bytes name) throws CorruptionException {
     byte[] value = backend.get(BucketName.META, name);
     if (value == null) {

@@ -21,6 +21,7 @@ final class RevisionRun {
 
   private final byte[] key = new byte[RevisionKey.TOMBSTONE_SIZE];
   private byte[] record = new byte[4096];
+  private @Nullable KeySlice slice;
   private long records;
   private long last;
   private int lastSub = -1;
@@ -39,6 +40,12 @@ final class RevisionRun {
     this.leases = leases;
     this.from = from;
     this.to = to;
+  }
+
+  /// A run of all revisions, which fills `target` instead of [#index].
+  RevisionRun(Backend backend, KeySlice target) {
+    this(backend, LeaseBinding.NONE, new byte[0], null, false);
+    this.slice = target;
   }
 
   void read() throws CorruptionException {
@@ -100,7 +107,9 @@ final class RevisionRun {
   private void restore(boolean tombstone, StoredKv kv) {
     int lease = tombstone ? 0 : leases.slotOf(kv.lease());
     records++;
-    if (digests) {
+    if (slice != null) {
+      slice.add(kv, last, lastSub, tombstone);
+    } else if (digests) {
       digest.add(last, lastSub, tombstone, kv, lease);
     } else {
       index.restore(kv, last, lastSub, tombstone, lease);

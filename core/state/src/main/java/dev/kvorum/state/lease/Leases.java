@@ -15,6 +15,7 @@ import dev.kvorum.state.keys.KvTxn;
 import dev.kvorum.state.keys.LeaseBinding;
 import dev.kvorum.state.keys.LeaseKeys;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +41,7 @@ public final class Leases implements LeaseBinding, PermissionCheck.Attached {
   public static final long TTL_MAX_SECONDS = 9_000_000_000L;
 
   /// About what a lease takes without its keys, and as much again until its end is known.
-  private static final long LEASE_BYTES = 200;
+  public static final long LEASE_BYTES = 200;
 
   private static final int ROUGH_KEYS = 16;
 
@@ -55,7 +57,7 @@ public final class Leases implements LeaseBinding, PermissionCheck.Attached {
 
   // For other threads.
   private final Map<Long, Long> roughKeyCounts = new ConcurrentHashMap<>();
-  private volatile boolean hasAny;
+  private volatile int count;
 
   private Leases(long ttlMinSeconds) {
     this.ttlMinSeconds = ttlMinSeconds;
@@ -127,7 +129,7 @@ public final class Leases implements LeaseBinding, PermissionCheck.Attached {
     leases.add(lease.id(), lease);
     bySlot.set(lease.slot(), lease);
     idsHash += hash(lease.id());
-    hasAny = true;
+    count = leases.size();
   }
 
   /// Equal for equal sets of IDs, on members of all versions.
@@ -151,7 +153,7 @@ public final class Leases implements LeaseBinding, PermissionCheck.Attached {
     bySlot.set(lease.slot(), null);
     idsHash -= hash(id);
     roughKeyCounts.remove(id);
-    hasAny = leases.size() > 0;
+    count = leases.size();
     firstFreeSlot = Math.min(firstFreeSlot, lease.slot());
     batch.delete(BucketName.LEASE, key(id));
   }
@@ -183,8 +185,8 @@ public final class Leases implements LeaseBinding, PermissionCheck.Attached {
   }
 
   /// Any thread.
-  public boolean hasAny() {
-    return hasAny;
+  public int count() {
+    return count;
   }
 
   /// The length of all keys that hang on `lease`.
@@ -272,13 +274,36 @@ public final class Leases implements LeaseBinding, PermissionCheck.Attached {
   }
 
   private void restore(Bytes record) throws UnappliableException {
+    var stored = decode(record);
+    long id = stored.getID();
+    if (leases.get(id) == null) {
+      add(new Lease(id, freeSlot(), Math.max(stored.getTTL(), ttlMinSeconds), stored.getRemainingTTL()));
+    }
+  }
+
+  /// Counts the stored leases without keeping them, and checks that a member could load each.
+  public static long count(Backend backend) throws IOException {
+    AtomicLong count = new AtomicLong();
     try {
-      var stored = dev.kvorum.api.leasepb.Lease.parseFrom(record.array());
-      long id = stored.getID();
-      if (leases.get(id) == null) {
-        long ttlSeconds = Math.max(stored.getTTL(), ttlMinSeconds);
-        add(new Lease(id, freeSlot(), ttlSeconds, stored.getRemainingTTL()));
-      }
+      backend.forEach(
+          BucketName.LEASE,
+          (id, record) -> {
+            try {
+              decode(record);
+            } catch (UnappliableException e) {
+              throw new UncheckedIOException(e);
+            }
+            count.incrementAndGet();
+          });
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+    return count.get();
+  }
+
+  private static dev.kvorum.api.leasepb.Lease decode(Bytes record) throws UnappliableException {
+    try {
+      return dev.kvorum.api.leasepb.Lease.parseFrom(record.array());
     } catch (InvalidProtocolBufferException e) {
       throw new UnappliableException("the lease bucket holds what is no lease: " + record, e);
     }

@@ -138,6 +138,10 @@ final class RequestFields {
     to.put("revision", command.getRevision() == 0 ? "" : command.getRevision());
     to.put("time", command.getTimeMillis() == 0 ? "" : Instant.ofEpochMilli(command.getTimeMillis()).toString());
     key(to, "snapshot_sha256", Bytes.utf8(HexFormat.of().formatHex(command.getSnapshotSha256().toByteArray())));
+    to.put("bump_revision", command.getBumpRevision() == 0 ? "" : command.getBumpRevision());
+    to.put("revoke_leases", command.getRevokesLeases() ? true : "");
+    to.put("accept_auth_change", command.getAcceptsAuthChange() ? true : "");
+    key(to, "ignored_timelines", Bytes.utf8(String.join(",", command.getIgnoredTimelinesList())));
   }
 
   private static String lower(Enum<?> word) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Serves the one RPC of `etcdctl cluster`. It needs no running member, so it passes none of the parts that serve the
 /// other calls. Thread-safe.
 ///
-/// @param commands null if the member runs without self-healing
+/// @param commands null for a member without a peer port
 public record ClusterCommandCalls(@Nullable CommandService commands, AuditListener audit) implements CallHandler {
   public static final String METHOD = "clusterpb.ClusterCommands/Run";
 

@@ -1,5 +1,7 @@
 package dev.kvorum.server.http;
 
+import dev.kvorum.healing.Healing;
+import dev.kvorum.healing.join.StartState;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.metrics.EtcdMetrics;
@@ -152,9 +154,18 @@ final class HealthChecks {
             });
   }
 
-  private static HttpAnswer answer(HttpQuery query, List<Finding> findings) {
+  static String stateLine(StartState state) {
+    return "state: " + state.label() + "\n";
+  }
+
+  private HttpAnswer answer(HttpQuery query, List<Finding> findings) {
     boolean well = findings.stream().allMatch(finding -> finding.trouble() == null);
     StringBuilder text = new StringBuilder();
+    Healing healing = member.extension(Healing.class);
+    StartState state = healing == null ? null : healing.startState();
+    if (state != null && query.has("verbose") && query.path().equals("/readyz")) {
+      text.append(stateLine(state));
+    }
     if (!well || query.has("verbose")) {
       for (Finding finding : findings) {
         text.append(

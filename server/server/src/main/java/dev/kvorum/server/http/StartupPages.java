@@ -1,5 +1,6 @@
 package dev.kvorum.server.http;
 
+import dev.kvorum.healing.join.StartState;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.metrics.MetricsRegistry;
@@ -12,6 +13,7 @@ public final class StartupPages implements HttpHandler {
   private final MetricsPage metrics;
   private final Executor workers;
 
+  private volatile StartState state = StartState.OPENING;
   private volatile String reason = "the member is starting";
 
   /// @param workers the threads that render `/metrics`
@@ -22,9 +24,13 @@ public final class StartupPages implements HttpHandler {
 
   /// A finding of damage is not shown, because it can name keys.
   public void show(HealingEvent event) {
-    if (event.step() == HealingStep.WAITING) {
+    if (event.step() == HealingStep.WAITING || event.step() == HealingStep.FENCED) {
       reason = "the member is waiting: " + event.why() + "\nnext: " + event.next();
     }
+  }
+
+  public void show(StartState entered) {
+    state = entered;
   }
 
   @Override
@@ -38,7 +44,10 @@ public final class StartupPages implements HttpHandler {
           exchange.answer(HttpAnswer.error(503, "too many requests"));
         }
       }
-      default -> exchange.answer(HttpAnswer.error(503, reason));
+      default -> {
+        String stateLine = exchange.query().has("verbose") ? HealthChecks.stateLine(state) : "";
+        exchange.answer(HttpAnswer.error(503, stateLine + reason));
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package dev.kvorum.sim.cluster;
 
 import dev.kvorum.backup.ship.BackupTarget;
 import dev.kvorum.env.Invariant;
+import dev.kvorum.healing.join.StartState;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingEvent;
@@ -72,6 +73,7 @@ public final class Cluster {
   private Consumer<Node> startListener = node -> {};
   private BiConsumer<Node, Member> upListener = (node, member) -> {};
   private BiConsumer<Node, HealingEvent> healingListener = (node, event) -> {};
+  private StateListener stateListener = (node, from, to) -> {};
   private Function<Node, @Nullable BackupTarget> backups = node -> null;
   private ToLongFunction<Node> priorities = node -> 0;
   private boolean restoresAutomatically;
@@ -238,6 +240,21 @@ public final class Cluster {
 
   void starting(Node node) {
     startListener.accept(node);
+  }
+
+  @FunctionalInterface
+  interface StateListener {
+    /// @param from the same as `to` at the beginning of a start
+    void entered(Node node, StartState from, StartState to);
+  }
+
+  void onState(StateListener listener) {
+    stateListener = listener;
+  }
+
+  void entered(Node node, StartState from, StartState to) {
+    scheduler.trace().event(scheduler.now(), node.name(), "enters " + to.label());
+    stateListener.entered(node, from, to);
   }
 
   void onUp(BiConsumer<Node, Member> listener) {

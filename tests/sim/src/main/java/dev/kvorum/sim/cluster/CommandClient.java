@@ -7,6 +7,7 @@ import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.clusterpb.ClusterCommand;
 import dev.kvorum.api.clusterpb.CommandRequest;
 import dev.kvorum.api.clusterpb.CommandResponse;
+import dev.kvorum.api.clusterpb.PlanSummary;
 import dev.kvorum.api.healingpb.Plan;
 import dev.kvorum.healing.succession.CommandService;
 import dev.kvorum.member.request.Caller;
@@ -14,49 +15,92 @@ import dev.kvorum.member.request.Reply;
 import dev.kvorum.sim.world.Promise;
 import dev.kvorum.sim.world.Scheduler;
 import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// `etcdctl cluster … --yes`. It runs on a strand, and its calls take time and can be lost.
 ///
 /// @param endpoints the machines that this operator reaches
-/// @param onPlan hears each plan before it begins
-record CommandClient(Cluster cluster, SplittableRandom random, List<Node> endpoints, Consumer<Plan> onPlan) {
+/// @param goesAhead whether the operator adds `--yes` after reading a plan
+record CommandClient(Cluster cluster, SplittableRandom random, List<Node> endpoints, Predicate<Proposal> goesAhead) {
   private static final long SECOND = 1_000_000_000L;
   private static final int PART_BYTES = 8_192;
+  private static final Pattern IGNORE_TIMELINE = Pattern.compile("--ignore-timeline (\\S+)");
 
   /// @param text the last progress or the refusal
-  record Ending(boolean isDone, String text) {}
+  /// @param plan as the operator has read it. The default instance unless the command is done
+  record Ending(boolean isDone, String text, PlanSummary plan) {
+    static Ending failed(String text) {
+      return new Ending(false, text, PlanSummary.getDefaultInstance());
+    }
+
+    /// The timeline of the backup that the refusal offers to ignore, or null.
+    @Nullable String contradictingTimeline() {
+      Matcher option = IGNORE_TIMELINE.matcher(text);
+      return option.find() ? option.group(1) : null;
+    }
+  }
+
+  /// @param isNew false if the command has begun earlier
+  /// @param identified the endpoints that have answered
+  record Proposal(Plan plan, boolean isNew, Node planner, List<Node> identified) {}
 
   private record Outcome(@Nullable CommandResponse response, EtcdException refusal) {}
 
   /// @param snapshot the database of a restore from a file
-  /// @param nanos after which the operator interrupts the command
+  /// @param nanos for how long the operator follows the plan
   Ending run(ClusterCommand command, byte[] snapshot, long nanos) {
-    long deadline = cluster.scheduler().now() + nanos;
     CommandRequest.Builder request = CommandRequest.newBuilder().setCommand(command);
-    Node asked = null;
-    String text = "no member answers";
-    for (Node node : endpoints) {
-      Outcome outcome = ask(node, request.clone().clearPlan().build());
-      if (outcome.response() != null && asked == null) {
-        asked = node;
-        request.setPlan(outcome.response().getPlan());
-      } else if (outcome.response() == null && outcome.refusal().code() != GrpcCode.UNAVAILABLE) {
-        return new Ending(false, outcome.refusal().text());
+    Map<Node, CommandResponse> identities = new LinkedHashMap<>();
+    Map<Node, CommandResponse> plans = new LinkedHashMap<>();
+    EtcdException refusal = askAll(endpoints, request.clone().setWantsIdentity(true).build(), identities);
+    List<Node> identified = List.copyOf(identities.keySet());
+    if (refusal.code() == GrpcCode.UNAVAILABLE) {
+      List<ByteString> all = identities.values().stream().map(CommandResponse::getIdentity).toList();
+      refusal = askAll(identified, request.clone().addAllEndpoints(all).build(), plans);
+    }
+    if (refusal.code() != GrpcCode.UNAVAILABLE || plans.isEmpty()) {
+      return Ending.failed(refusal.text());
+    }
+    Map.Entry<Node, CommandResponse> first = plans.entrySet().iterator().next();
+    CommandResponse planned = first.getValue();
+    boolean isNew = planned.getState() == CommandResponse.State.PLANNED;
+    if (!goesAhead.test(new Proposal(parse(planned.getPlan()), isNew, first.getKey(), identified))) {
+      return Ending.failed("the operator has not gone ahead");
+    }
+    request.setPlan(planned.getPlan()).setWantsComparison(planned.getIsPreliminary());
+    return follow(first.getKey(), request, snapshot, cluster.scheduler().now() + nanos);
+  }
+
+  /// @return the first refusal that is final, or else the last other one
+  private EtcdException askAll(List<Node> nodes, CommandRequest request, Map<Node, CommandResponse> responses) {
+    EtcdException refusal = EtcdException.of(GrpcCode.UNAVAILABLE, "no member answers");
+    for (Node node : nodes) {
+      Outcome outcome = ask(node, request);
+      if (outcome.response() != null) {
+        responses.put(node, outcome.response());
+      } else if (refusal.code() == GrpcCode.UNAVAILABLE) {
+        refusal = outcome.refusal();
       }
     }
-    if (asked != null) {
-      onPlan.accept(parse(request.getPlan()));
-    }
-    while (asked != null && cluster.scheduler().now() < deadline) {
+    return refusal;
+  }
+
+  private Ending follow(Node planner, CommandRequest.Builder request, byte[] snapshot, long deadline) {
+    Node asked = planner;
+    String text = "no member answers";
+    while (cluster.scheduler().now() < deadline) {
       Outcome outcome = ask(asked, request.build());
       CommandResponse response = outcome.response();
-      if (response == null && outcome.refusal().code() != GrpcCode.UNAVAILABLE) {
-        return new Ending(false, outcome.refusal().text());
+      if (response == null && (outcome.refusal().code() != GrpcCode.UNAVAILABLE || request.getWantsComparison())) {
+        return Ending.failed(outcome.refusal().text());
       } else if (response == null) {
         asked = endpoints.get(random.nextInt(endpoints.size()));
       } else if (response.getState() == CommandResponse.State.NEEDS_DATA) {
@@ -64,15 +108,18 @@ record CommandClient(Cluster cluster, SplittableRandom random, List<Node> endpoi
         request.setOffset(offset)
             .setData(ByteString.copyFrom(snapshot, offset, Math.min(PART_BYTES, snapshot.length - offset)));
         continue;
+      } else if (response.getState() == CommandResponse.State.PLANNED) {
+        request.setPlan(response.getPlan()).clearWantsComparison();
+        continue;
       } else if (response.getState() == CommandResponse.State.DONE) {
         ask(asked, request.setIsReported(true).build());
-        return new Ending(true, response.getProgress());
+        return new Ending(true, response.getProgress(), parse(request.getPlan()).getSummary());
       } else {
         text = response.getProgress();
       }
       cluster.scheduler().sleep(SECOND / 2);
     }
-    return new Ending(false, text);
+    return Ending.failed(text);
   }
 
   private static Plan parse(ByteString plan) {

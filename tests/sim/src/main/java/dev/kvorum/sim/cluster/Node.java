@@ -7,9 +7,8 @@ import dev.kvorum.backup.ship.ContinuousBackup;
 import dev.kvorum.backup.start.AutoRestore;
 import dev.kvorum.backup.start.StoreReader;
 import dev.kvorum.healing.Healing;
-import dev.kvorum.healing.join.AutoStart;
-import dev.kvorum.healing.join.Roles;
-import dev.kvorum.healing.join.StartHooks;
+import dev.kvorum.healing.join.StartState;
+import dev.kvorum.healing.start.StartMachine;
 import dev.kvorum.healing.succession.CommandService;
 import dev.kvorum.healing.succession.Succession;
 import dev.kvorum.member.Extension;
@@ -20,6 +19,7 @@ import dev.kvorum.member.bootstrap.Origin;
 import dev.kvorum.member.bootstrap.RestoreSource;
 import dev.kvorum.member.bootstrap.Startup;
 import dev.kvorum.member.config.ClusterOptions;
+import dev.kvorum.member.config.HealingOptions;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.HealingStep;
@@ -91,6 +91,7 @@ public final class Node {
   private @Nullable Succession succession;
   /// Whether the client port of a member that is not ready accepts an operator.
   private boolean acceptsOperator;
+  private StartState state = StartState.OPENING;
   private ConfState configuration = ConfState.EMPTY;
   private boolean ready;
   private boolean everReady;
@@ -142,6 +143,11 @@ public final class Node {
   /// Changes the flags for the next start.
   void configure(UnaryOperator<ClusterOptions> change) {
     config = config.withCluster(change);
+  }
+
+  /// Changes the flags of self-healing for the next start.
+  void configureHealing(HealingOptions options) {
+    config = config.withHealing(before -> options);
   }
 
   /// Adds `--read-replica` for the next start.
@@ -313,17 +319,16 @@ public final class Node {
           target != null && cluster.restoresAutomatically() && !isReadReplica()
               ? new AutoRestore(context.world(), config, target, Runnable::run)
               : null;
-      Succession commands = config.healing().allowsCommands() ? newSuccession(context, net, target) : null;
+      Succession commands = newSuccession(context, net, target);
       succession = commands;
       Startup startup =
           config.healing().autoJoin()
-              ? AutoStart.through(net.startup(), source, commands == null ? StartHooks.NONE : commands)
-              : Startup.of(this::origin);
-      Roles roles = commands == null ? Roles.byFlags(config) : commands.roles();
+              ? StartMachine.through(net.startup(), source, commands)
+              : commands.guard(Startup.of(this::origin));
       Extension.Factory extensions =
           (local, actions) ->
               Stream.<@Nullable Extension>of(
-                      new Healing(local, actions, roles), commands == null ? null : commands.extension(local, actions),
+                      new Healing(local, actions, commands.status()), commands.extension(local, actions),
                       target == null ? null : new ContinuousBackup(local, target))
                   .filter(Objects::nonNull)
                   .toList();
@@ -338,7 +343,7 @@ public final class Node {
         stop(); // it has asked for that before its start had returned
       }
     } catch (IOException | RuntimeException e) {
-      if (!isTheDisks(e)) {
+      if (!isTheDisks(e) && state != StartState.FENCED) {
         cluster.found("starts", name + " does not start: " + Finding.stackOf(e));
       }
       process.kill("cannot start: " + e);
@@ -348,8 +353,27 @@ public final class Node {
   private Succession newSuccession(MemberContext context, SimLinks net, @Nullable BackupTarget target) {
     BackupAccess backup =
         target == null ? null : new StoreReader(context.world().disk(), config, target, Runnable::run);
-    return new Succession(
-        context.world(), config, net.startup(), backup, context.credentials(), open -> acceptsOperator = open != null);
+    Succession.Listener listener =
+        new Succession.Listener() {
+          @Override
+          public void entered(StartState next) {
+            StartState before = state;
+            state = next;
+            cluster.entered(Node.this, before, next);
+          }
+
+          @Override
+          public void leaderless(@Nullable CommandService commands) {
+            acceptsOperator = commands != null;
+          }
+        };
+    state = StartState.OPENING;
+    return new Succession(context, config, net.startup(), backup, listener);
+  }
+
+  /// The last state of the last process.
+  StartState state() {
+    return state;
   }
 
   /// Null unless the member runs with a backup.

@@ -7,7 +7,6 @@ import dev.kvorum.api.healingpb.Lineage;
 import dev.kvorum.backup.format.BackupKeys;
 import dev.kvorum.backup.ship.BackupOptions;
 import dev.kvorum.backup.ship.BackupTarget;
-import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Digests;
 import dev.kvorum.healing.join.Roles;
 import dev.kvorum.member.Member;
@@ -18,11 +17,9 @@ import dev.kvorum.sim.client.KvClient;
 import dev.kvorum.sim.client.Memory;
 import dev.kvorum.sim.client.Requests;
 import dev.kvorum.sim.client.WatchClient;
-import dev.kvorum.sim.model.Answer;
 import dev.kvorum.sim.net.Weather;
 import dev.kvorum.sim.world.Scheduler;
 import dev.kvorum.simdisk.Survival;
-import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -43,9 +40,6 @@ import org.jspecify.annotations.Nullable;
 /// First come switchovers, under all judges of a single history. Then come recoveries and restores, under the
 /// [SuccessorJudge]. After each command all machines return, and must form one cluster with the planned roles.
 public final class OperatorRun {
-  /// Of the keys that are written once, and never deleted.
-  static final String KEY_PREFIX = "once/";
-
   private static final String PROGRESS_JUDGE = "one cluster after a command";
   private static final long SECOND = 1_000_000_000L;
   private static final long CALM_NANOS = 300 * SECOND;
@@ -69,7 +63,6 @@ public final class OperatorRun {
   private final Map<Node, HealingEvent> lastSteps = new HashMap<>();
   private boolean hasFaults;
   private int operators;
-  private int writes;
 
   /// @param cluster of [Scenario#withCommands]
   public OperatorRun(Cluster cluster, SplittableRandom random) {
@@ -91,7 +84,7 @@ public final class OperatorRun {
       history.accept(memory);
     }
     cluster.judgeOnly(OF_SEVERAL_HISTORIES);
-    scheduler.spawn(null, "writer", this::write);
+    scheduler.spawn(null, "writer", new OnceWriter(cluster, random.split(), cluster.nodes(), judge::acknowledged));
     for (int i = 0; i < 2 && !isOver(); i++) {
       pass(random.nextLong(3 * SECOND));
       if (random.nextInt(3) == 0) {
@@ -259,7 +252,7 @@ public final class OperatorRun {
       endpoints.removeAll(cutOff);
       Collections.shuffle(endpoints, random);
       endpoints.subList(1 + random.nextInt(endpoints.size()), endpoints.size()).clear();
-      CommandClient client = new CommandClient(cluster, random.split(), endpoints, judge::planned);
+      CommandClient client = new CommandClient(cluster, random.split(), endpoints, this::accept);
       CommandClient.Ending ending = client.run(command, snapshot, SECOND << random.nextInt(5));
       if (ending.isDone()) {
         cluster.count("end: " + command.getKind() + " is complete");
@@ -267,23 +260,18 @@ public final class OperatorRun {
       }
       boolean isFounderLost = ending.text().contains("--founder-lost") || (hasFaults && random.nextInt(4) == 0);
       command = first.getKind() == Kind.SWITCHOVER ? first : first.toBuilder().setIsFounderLost(isFounderLost).build();
+      String timeline = ending.contradictingTimeline();
+      if (timeline != null && random.nextBoolean()) {
+        command = command.toBuilder().addIgnoredTimelines(timeline).build();
+      }
       scheduler.sleep(random.nextLong(SECOND));
     }
     return false;
   }
 
-  private void write() {
-    KvClient client = new KvClient(cluster, random.split(), new Memory(), new Requests(random.split(), 1, 1), 9);
-    while (true) {
-      Node node = any(cluster.nodes());
-      Member member = node.member();
-      Bytes key = Bytes.utf8(KEY_PREFIX + writes++);
-      if (member != null && node.isReady() && member.hasLeader()
-          && client.insist(Request.Put.of(key, key), node, 1) instanceof Answer.Put put && member == node.member()) {
-        judge.acknowledged(key, new SuccessorJudge.Write(member.clusterId(), put.revision()));
-      }
-      scheduler.sleep(random.nextLong(SECOND / 4));
-    }
+  private boolean accept(CommandClient.Proposal proposal) {
+    judge.planned(proposal.plan());
+    return true;
   }
 
   // ---- Faults ----

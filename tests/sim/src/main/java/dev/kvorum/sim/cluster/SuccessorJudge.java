@@ -55,7 +55,7 @@ final class SuccessorJudge {
   record Write(long clusterId, long revision) {}
 
   /// What a member directory holds, if its whole log is applied.
-  private record Content(long clusterId, long revision, Set<Bytes> keys) {}
+  record Content(long clusterId, long revision, Set<Bytes> keys) {}
 
   SuccessorJudge(Cluster cluster) {
     this.cluster = cluster;
@@ -71,12 +71,15 @@ final class SuccessorJudge {
     acknowledged.put(key, write);
   }
 
+  Map<Bytes, Write> acknowledged() {
+    return Collections.unmodifiableMap(acknowledged);
+  }
+
   List<Write> writes() {
     return List.copyOf(acknowledged.values());
   }
 
-  /// Whether two operators have each founded a cluster on one side of a partition, or empty members have founded one.
-  /// The members cannot know which is right.
+  /// Whether empty members have founded a second cluster. The members cannot know which is right.
   boolean hasUnrelatedClusters() {
     return hasUnrelatedClusters;
   }
@@ -121,7 +124,6 @@ final class SuccessorJudge {
             .map(plans::get)
             .filter(other -> !descends(plan, other) && !descends(other, plan))
             .toList();
-    hasUnrelatedClusters |= !unrelated.isEmpty();
     for (Plan other : unrelated) {
       // A pledged member that meets an unrelated successor joins it, and can then take part in its successors.
       boolean isFirst = unrelated.stream().noneMatch(earlier -> descends(other, earlier));
@@ -196,7 +198,7 @@ final class SuccessorJudge {
   }
 
   /// Null without data.
-  private static @Nullable Content read(Node node, Path member) {
+  static @Nullable Content read(Node node, Path member) {
     SimDisk disk = node.disk().copy();
     Path wal = member.resolve("wal");
     try {
@@ -229,7 +231,7 @@ final class SuccessorJudge {
             throw new UncheckedIOException(e);
           }
         });
-    keys.removeIf(key -> !key.toUtf8().startsWith(OperatorRun.KEY_PREFIX));
+    keys.removeIf(key -> !key.toUtf8().startsWith(OnceWriter.KEY_PREFIX));
     return keys;
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import dev.kvorum.api.clusterpb.ClusterCommand;
+import dev.kvorum.api.healingpb.Plan;
 import dev.kvorum.env.Digests;
 import dev.kvorum.env.MemoryDisk;
 import dev.kvorum.member.config.MemberConfig;
@@ -13,17 +13,18 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-class UploadTest {
+class StagedDataTest {
   private static final Path TARGET = Path.of("/data/db");
 
   private final MemoryDisk disk = new MemoryDisk();
   private final MemberConfig config = MemberConfig.of("m", Path.of("/data"));
 
-  private Upload upload(String content) throws IOException {
+  private StagedData upload(String content) throws IOException {
     disk.createDirectories(config.memberDir());
     ByteString sha256 = ByteString.copyFrom(Digests.sha256().digest(copyFromUtf8(content).toByteArray()));
-    return new Upload(
-        disk, config, ClusterCommand.newBuilder().setSnapshotBytes(content.length()).setSnapshotSha256(sha256).build());
+    Plan.Builder plan = Plan.newBuilder();
+    plan.getResultBuilder().getCommandBuilder().setSnapshotBytes(content.length()).setSnapshotSha256(sha256);
+    return new StagedData(disk, config, plan.build());
   }
 
   @Test
@@ -33,6 +34,7 @@ class UploadTest {
     assertThat(upload("abcd").append(3, copyFromUtf8("d"))).isEqualTo(2);
     assertThat(upload("abcd").append(2, copyFromUtf8("cde"))).isEqualTo(2);
     assertThat(upload("abcd").append(2, copyFromUtf8("cd"))).isEqualTo(4);
+    upload("abcd").requireChecksum();
     upload("abcd").moveTo(TARGET);
     assertThat(disk.size(TARGET)).isEqualTo(4);
   }
@@ -42,6 +44,6 @@ class UploadTest {
     upload("abcd").append(0, copyFromUtf8("ab"));
     upload("ef").append(0, copyFromUtf8("ex"));
     assertThat(disk.list(config.memberDir())).hasSize(1);
-    assertThatThrownBy(() -> upload("ef").moveTo(TARGET)).hasMessageContaining("checksum does not match");
+    assertThatThrownBy(() -> upload("ef").requireChecksum()).hasMessageContaining("checksum does not match");
   }
 }

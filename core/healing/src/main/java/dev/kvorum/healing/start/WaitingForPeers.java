@@ -1,13 +1,21 @@
-package dev.kvorum.healing.join;
+package dev.kvorum.healing.start;
 
 import dev.kvorum.api.healingpb.JoinRequest;
 import dev.kvorum.api.healingpb.JoinResponse;
 import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.api.healingpb.Obstacle;
-import dev.kvorum.env.World;
+import dev.kvorum.env.Clock;
+import dev.kvorum.env.Invariant;
+import dev.kvorum.healing.join.Answers;
+import dev.kvorum.healing.join.EntryRules;
 import dev.kvorum.healing.join.EntryRules.Decision;
 import dev.kvorum.healing.join.EntryRules.MayFound;
-import dev.kvorum.healing.join.StartHooks.StartAgainException;
+import dev.kvorum.healing.join.JoinService;
+import dev.kvorum.healing.join.Obstacles;
+import dev.kvorum.healing.join.Roles;
+import dev.kvorum.healing.join.SetAside;
+import dev.kvorum.healing.join.StartState;
+import dev.kvorum.healing.join.Statuses;
 import dev.kvorum.member.bootstrap.MemberDirectory;
 import dev.kvorum.member.bootstrap.MemberDirectory.State;
 import dev.kvorum.member.bootstrap.Origin;
@@ -24,19 +32,19 @@ import org.jspecify.annotations.Nullable;
 
 /// A starting member without usable data. It asks the others and follows the [EntryRules] until it has a place in a
 /// cluster.
-final class Candidate {
-  /// In election timeouts.
+final class WaitingForPeers implements Step {
+  /// In election timeouts. A demoted voter that is not replaced by then votes again, because the others may need it.
   private static final int DEMOTION_WAIT = 10;
 
-  private final World world;
+  private final Attempt attempt;
   private final MemberConfig config;
+  private final Clock clock;
   private final StartupPeers peers;
   private final SetAside setAside;
   private final MemberDirectory directory;
-  private final Restoration restoration;
-  private final Roles roles;
   private final OldData oldData;
-  private final long ownClusterId;
+  /// The cluster to which the old data belongs, or its successor. 0 if there is none.
+  private long ownClusterId;
   private long id;
   /// Whether data may be left on this member, or on one that is not listed.
   private boolean knowsOfData;
@@ -45,72 +53,66 @@ final class Candidate {
   private List<ClusterMember> emptyMembers = List.of();
   private long emptySinceNanos;
 
-  /// What the data directory holds until a leader has added the member.
-  enum OldData {
-    NONE,
-    DAMAGED,
-    /// Of a cluster that a successor has replaced.
-    SUPERSEDED,
-    /// Of a voter that is to be a read replica.
-    DEMOTED
-  }
-
-  Candidate(World world, MemberConfig config, StartupPeers peers, Restoration restoration, Roles roles, OldData oldData)
-      throws IOException {
-    this.world = world;
-    this.config = config;
-    this.peers = peers;
-    this.setAside = new SetAside(world, config);
-    this.directory = new MemberDirectory(world.disk(), config);
-    this.restoration = restoration;
-    this.roles = roles;
+  WaitingForPeers(Attempt attempt, OldData oldData) throws IOException {
+    this.attempt = attempt;
+    this.config = attempt.config();
+    this.clock = attempt.world().clock();
+    this.peers = attempt.peers();
+    this.setAside = new SetAside(attempt.world(), config);
+    this.directory = attempt.directory();
     this.oldData = oldData;
-    long usedClusterId = hasData() ? new OwnData(world.disk(), config).usedClusterId() : 0;
-    boolean hasSuccessor = oldData == OldData.SUPERSEDED || roles.isReplaced(usedClusterId);
+    Roles roles = attempt.roles();
+    long usedClusterId = oldData.exists() ? new OwnData(attempt.world().disk(), config).usedClusterId() : 0;
+    boolean hasSuccessor = oldData.kind() == OldData.Kind.SUPERSEDED || roles.isReplaced(usedClusterId);
     this.ownClusterId = hasSuccessor ? roles.lineage().getClusterId() : usedClusterId;
-    this.knowsOfData = hasData() || setAside.count() > 0 || roles.lineage().getPlanId() != 0;
+    this.knowsOfData = oldData.exists() || setAside.count() > 0 || roles.lineage().getPlanId() != 0;
     this.knowsOfCluster = !config.healing().mayFound();
-    this.id = !hasData() && directory.read() instanceof State.Empty empty ? empty.candidateId() : 0;
+    this.id = !oldData.exists() && directory.read() instanceof State.Empty empty ? empty.offeredId() : 0;
   }
 
-  private boolean hasData() {
-    return oldData != OldData.NONE;
+  @Override
+  public StartState state() {
+    return StartState.WAITING_FOR_PEERS;
   }
 
-  /// Blocks for as long as it takes.
-  ///
-  /// @throws StartAgainException if a demoted voter is not replaced soon, because the others may need its vote
-  Origin awaitOrigin() throws IOException {
-    Origin origin = null;
-    while (origin == null) {
-      EntryRules rules = observe();
-      origin = act(rules.decide(), rules.answers());
-      if (origin == null && oldData == OldData.DEMOTED
-          && peers.waitedNanos() >= DEMOTION_WAIT * config.raft().electionNanos()) {
-        throw new StartAgainException();
-      }
+  @Override
+  public Step run() throws IOException {
+    Answers answers = ask();
+    if (attempt.succession().followPeers()) {
+      return attempt.reopen();
     }
-    restoration.discardDraft();
-    return origin;
+    EntryRules rules = rules(answers);
+    Step next = act(rules.decide(), rules.answers());
+    boolean isLate = peers.waitedNanos() >= DEMOTION_WAIT * config.raft().electionNanos();
+    return oldData.kind() == OldData.Kind.DEMOTED && next.state() == state() && isLate ? attempt.reopen() : next;
   }
 
-  private EntryRules observe() throws IOException {
+  private Answers ask() throws IOException {
     if (id == 0) {
       drawId();
     }
     MayFound offered = mayFound();
     MemberStatus.Builder status =
-        Statuses.of(config, MemberStatus.Phase.CANDIDATE)
+        Statuses.of(config, state())
             .setMemberId(id)
-            .setIsDamaged(hasData())
+            .setIsDamaged(oldData.exists())
             .setFoundingHash(offered == MayFound.NONE ? 0 : EntryRules.foundingHash(config, offered))
             .setOnlyRestores(offered == MayFound.RESTORED);
     peers.announce(restoreObstacle == null ? status : status.setRestoreObstacle(restoreObstacle));
     restoreObstacle = null;
-    Answers answers = peers.askAll(other -> false, other -> false);
-    // A candidate holds no lock. An operator or another process may have put good data in its place.
-    if (!isUnchanged(directory.read())) {
+    return peers.askAll(other -> false, other -> false);
+  }
+
+  private EntryRules rules(Answers answers) throws IOException {
+    // The member holds no lock. An operator or another process may have put good data in its place.
+    if (!oldData.isIn(directory.read())) {
       throw new StartupException("the data directory has changed while the member waited; start the member again");
+    }
+    if (oldData.kind() == OldData.Kind.DAMAGED) { // a plan does not list a member between its removal and its addition
+      answers.statuses().map(MemberStatus::getLineage)
+          .filter(lineage -> lineage.getAncestorIdsList().contains(ownClusterId))
+          .findFirst()
+          .ifPresent(successor -> ownClusterId = successor.getClusterId());
     }
     knowsOfData |= peers.knowsUnlistedMember();
     knowsOfCluster |= answers.find(a -> a.isEtcd() || a.status().getIsReady()) != null;
@@ -118,67 +120,59 @@ final class Candidate {
     List<ClusterMember> empty = EntryRules.emptyMembers(config, id, allowed, answers);
     if (peers.mayHaveMissedCall() || !empty.equals(emptyMembers)) {
       emptyMembers = empty;
-      emptySinceNanos = world.clock().nanos();
+      emptySinceNanos = clock.nanos();
     }
-    return new EntryRules(config, id, ownClusterId, allowed, answers, world.clock().nanos() - emptySinceNanos);
-  }
-
-  private boolean isUnchanged(State state) {
-    return switch (oldData) {
-      case NONE -> state instanceof State.Empty;
-      case DAMAGED -> state instanceof State.Damaged;
-      case SUPERSEDED, DEMOTED -> !(state instanceof State.Empty || state instanceof State.Damaged);
-    };
+    return new EntryRules(config, id, ownClusterId, allowed, answers, clock.nanos() - emptySinceNanos);
   }
 
   private MayFound mayFound() {
     if (knowsOfData || config.cluster().isReadReplica()) {
       return MayFound.NONE;
-    } else if (restoration.isOn()) {
+    } else if (attempt.restoration().isOn()) {
       return knowsOfCluster ? MayFound.RESTORED : MayFound.RESTORED_OR_EMPTY;
     }
     return knowsOfCluster ? MayFound.NONE : MayFound.EMPTY;
   }
 
   private void drawId() throws IOException {
-    id = world.random().nextLong(1, Long.MAX_VALUE);
-    if (!hasData()) {
-      directory.candidateId().write(id); // a founder may count on it from now on
+    id = attempt.world().random().nextLong(1, Long.MAX_VALUE);
+    if (!oldData.exists()) {
+      directory.offeredId().write(id); // a founder may count on it from now on
     }
   }
 
-  /// @return null if another round is needed
-  private @Nullable Origin act(Decision decision, Answers answers) throws IOException {
-    switch (decision) {
-      case Decision.Enter(Origin origin) -> {
-        return origin;
+  private Step act(Decision decision, Answers answers) throws IOException {
+    return switch (decision) {
+      case Decision.Enter(Origin.Addition added) -> new Joining(attempt, oldData, added);
+      case Decision.Enter(Origin.Founder founder) -> {
+        Invariant.check(!oldData.exists(), "a member with old data founds no cluster");
+        yield new Founding.Empty(attempt, founder);
       }
-      case Decision.Restore(Decision withoutBackup) -> {
-        return restore(withoutBackup, answers);
+      case Decision.Restore(Decision withoutBackup) -> restore(withoutBackup, answers);
+      case Decision.Wait wait -> new Pause(attempt, wait.obstacle(), this);
+      case Decision.DrawNewId() -> {
+        id = 0;
+        yield this;
       }
-      case Decision.Wait wait -> peers.waitBecause(wait.obstacle());
-      case Decision.DrawNewId() -> id = 0;
-      case Decision.AskLeader(List<String> urls) -> peers.waitBecause(askToBeAdded(urls));
+      case Decision.AskLeader(List<String> urls) -> new Pause(attempt, askToBeAdded(urls), this);
       case Decision.LookForAddedId(boolean isLeaderless, Obstacle otherwise) -> {
-        Origin.Addition added = hasData() ? null : addedByOperator(answers, isLeaderless);
+        Origin.Addition added = oldData.exists() ? null : addedByOperator(answers, isLeaderless);
         Obstacle obstacle = added == null ? otherwise : EntryRules.limitObstacle(config, added, answers);
-        if (obstacle == null) {
-          return added;
-        }
-        peers.waitBecause(obstacle);
+        yield added != null && obstacle == null
+            ? new Joining(attempt, oldData, added)
+            : new Pause(attempt, obstacle, this);
       }
-    }
-    return null;
+    };
   }
 
-  private @Nullable Origin restore(Decision withoutBackup, Answers answers) throws IOException {
-    return switch (restoration.prepare()) {
+  private Step restore(Decision withoutBackup, Answers answers) throws IOException {
+    return switch (attempt.restoration().prepare()) {
       case Offer.Nothing() -> act(withoutBackup, answers);
-      case Offer.Written() -> null;
-      case Offer.Ready ready -> restoration.install(ready, id);
+      case Offer.Written() -> this;
+      case Offer.Ready ready -> new Founding.Restored(attempt, ready, id);
       case Offer.Wait(String why, String next) -> {
         restoreObstacle = Obstacles.of(why, next);
-        yield act(new Decision.Wait(restoreObstacle), answers);
+        yield new Pause(attempt, restoreObstacle, this);
       }
     };
   }
@@ -187,13 +181,14 @@ final class Candidate {
   ///
   /// @return null if nothing is in the way
   private @Nullable Obstacle askToBeAdded(List<String> leaderUrls) throws IOException {
-    Obstacle own = oldData == OldData.DAMAGED ? setAside.obstacle() : null;
+    Obstacle own = oldData.kind() == OldData.Kind.DAMAGED ? setAside.obstacle() : null;
     if (own != null) {
       return own;
     }
-    long freeBytes = hasData() ? setAside.freeBytes() : Long.MAX_VALUE;
+    long freeBytes = oldData.exists() ? setAside.freeBytes() : Long.MAX_VALUE;
     JoinRequest request =
-        JoinService.request(config, JoinRequest.Kind.ADD, id, freeBytes).toBuilder().setIsDemoted(roles.isDemoted())
+        JoinService.request(config, JoinRequest.Kind.ADD, id, freeBytes).toBuilder()
+            .setIsDemoted(attempt.roles().isDemoted())
             .build();
     JoinResponse response = peers.ask(leaderUrls, JoinService.JOIN.question(request));
     if (response == null) {

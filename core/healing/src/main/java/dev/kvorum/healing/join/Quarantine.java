@@ -10,7 +10,7 @@ import dev.kvorum.member.host.HealingStep;
 import java.io.IOException;
 
 /// What a running member does when it cannot keep its data: it asks to be replaced. Owned by the apply loop.
-public final class Withdrawal {
+public final class Quarantine {
   private static final String REPLACEMENT =
       "the member serves no clients. It sets its data aside and joins again, when the others are a healthy majority";
 
@@ -22,7 +22,7 @@ public final class Withdrawal {
   private final boolean isReplaceable;
   private boolean awaitsReplacement;
 
-  public Withdrawal(MemberView local, MemberActions actions) {
+  public Quarantine(MemberView local, MemberActions actions) {
     this.local = local;
     this.actions = actions;
     this.directory = new MemberDirectory(local.world().disk(), local.config());
@@ -32,14 +32,14 @@ public final class Withdrawal {
   }
 
   /// The member has found damage. The finding is recorded before the member asks to be replaced. Any thread.
-  public void quarantine(String finding) {
+  public void begin(String finding) {
     DamageRemedy remedy = new DamageRemedy(local.config(), isAlone());
     local.healingLog().report(HealingStep.DAMAGE_FOUND, finding, next(finding, remedy, isReplaceable));
     local.loop().execute(() -> record(finding));
   }
 
   /// What follows a finding. An only member has no cluster to join again.
-  static String next(String finding, DamageRemedy remedy, boolean isReplaceable) {
+  public static String next(String finding, DamageRemedy remedy, boolean isReplaceable) {
     return isReplaceable && !remedy.isAlone() ? REPLACEMENT : "the member serves no clients; " + remedy.advice(finding);
   }
 

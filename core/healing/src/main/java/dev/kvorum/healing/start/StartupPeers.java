@@ -1,14 +1,16 @@
-package dev.kvorum.healing.join;
+package dev.kvorum.healing.start;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.healingpb.MemberStatus;
-import dev.kvorum.api.healingpb.Obstacle;
 import dev.kvorum.api.healingpb.StatusQuery;
 import dev.kvorum.env.Clock;
+import dev.kvorum.healing.join.Answers;
+import dev.kvorum.healing.join.StartState;
+import dev.kvorum.healing.join.StartupLinks;
+import dev.kvorum.healing.join.Statuses;
+import dev.kvorum.healing.succession.Succession;
 import dev.kvorum.member.config.MemberConfig;
-import dev.kvorum.member.host.HealingLog;
-import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.PeerMonitor;
 import dev.kvorum.member.peer.PeerQuestion;
@@ -30,44 +32,37 @@ import org.jspecify.annotations.Nullable;
 final class StartupPeers {
   /// Callers can name any address.
   private static final int ADDRESSES_MAX = 64;
-  /// In election timeouts. A shorter wait is part of an ordinary start, and is not reported.
-  private static final int QUIET_WAIT = 5;
-
   /// In election timeouts. After it, callers that never finish a handshake no longer count as possible members.
   private static final int HANDSHAKE_WAIT = 30;
 
   private final StartupLinks links;
   private final MemberConfig config;
   private final Clock clock;
-  private final HealingLog log;
-  private final StartHooks hooks;
-  private final Roles roles;
+  private final Succession succession;
   private final Set<List<String>> addresses = new CopyOnWriteArraySet<>();
 
   private volatile MemberStatus status;
   private long sinceNanos;
   private long unfinishedHandshakes;
 
-  StartupPeers(StartupLinks links, MemberConfig config, Clock clock, HealingLog log, StartHooks hooks, Roles roles) {
+  StartupPeers(StartupLinks links, MemberConfig config, Clock clock, Succession succession) {
     this.links = links;
     this.config = config;
     this.clock = clock;
-    this.log = log;
-    this.hooks = hooks;
-    this.roles = roles;
+    this.succession = succession;
     this.sinceNanos = clock.nanos();
-    this.status = Statuses.of(config, MemberStatus.Phase.OPENING).build();
+    this.status = Statuses.of(config, StartState.OPENING).build();
     new TreeMap<>(config.cluster().initial()).values().forEach(this::learn);
-    roles.lineage().getMachinesList().forEach(machine -> learn(machine.getPeerUrlsList()));
+    succession.lineage().getMachinesList().forEach(machine -> learn(machine.getPeerUrlsList()));
     PeerMethods methods = new PeerMethods(PeerMethods.STARTING);
     methods.answer(PeerMonitor.STATUS, this::answer);
-    hooks.serve(methods);
+    succession.serve(methods);
     links.serve(methods);
   }
 
   private void answer(StatusQuery query, Reply<MemberStatus> reply) {
     learn(query.getCallerPeerUrlsList());
-    reply.complete(roles.addTo(status.toBuilder()).build());
+    reply.complete(succession.status().addTo(status.toBuilder()).build());
   }
 
   /// Sets what the other members are told.
@@ -126,8 +121,8 @@ final class StartupPeers {
     for (int i = 0; i < asked.size(); i++) {
       others.add(pending.get(i).getNow(failed(asked.get(i), timeout())));
     }
-    hooks.heard(others.stream().map(Answers.Answer::status).toList());
-    others.removeIf(answer -> roles.isReplaced(answer.status().getClusterId()));
+    succession.hear(others.stream().map(Answers.Answer::status).toList());
+    others.removeIf(answer -> succession.status().roles().isReplaced(answer.status().getClusterId()));
     Answers answers = new Answers(others, own.isDone() && own.join().failure() == null ? own.join().status() : null);
     // The leader may be missing from this member's list.
     answers.without(isOutsider).statuses()
@@ -178,16 +173,7 @@ final class StartupPeers {
     return clock.nanos() - sinceNanos;
   }
 
-  /// Pauses before the next round.
-  ///
-  /// @param obstacle null if the wait is part of an ordinary start
-  void waitBecause(@Nullable Obstacle obstacle) throws InterruptedIOException {
-    hooks.waits(obstacle);
-    if (obstacle != null && waitedNanos() >= QUIET_WAIT * config.raft().electionNanos()) {
-      log.reportState(HealingStep.WAITING, obstacle.getWhy(), obstacle.getNext());
-      links.pause(config.raft().electionNanos());
-    } else {
-      links.pause(2 * config.raft().tickNanos());
-    }
+  void pause(long nanos) throws InterruptedIOException {
+    links.pause(nanos);
   }
 }

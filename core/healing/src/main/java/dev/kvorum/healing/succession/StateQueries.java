@@ -21,17 +21,31 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Asks other members for their [MemberState], by their addresses. Thread-safe.
-///
-/// @param wake tells the owner of `own` that a lineage or a plan may wait
-record Machines(StartupLinks links, MemberConfig config, OwnState own, Runnable wake) {
+record StateQueries(StartupLinks links, MemberConfig config, OwnState own, Supplier<Listener> listeners) {
   static final PeerMethod<StateQuery, MemberState> STATE =
       new PeerMethod<>("succession", StateQuery.parser(), MemberState.parser());
   /// For a member that is known to run. On a busy machine, its first TLS handshake can take too long.
   private static final int ATTEMPTS = 3;
+
+  /// Hears what a question asks of this member. Any thread.
+  interface Listener {
+    /// A starting member looks for lineages and plans by itself, and takes no writes.
+    Listener STARTING = new Listener() {};
+
+    /// A lineage or a plan may wait for the owner of [OwnState].
+    default void wake() {}
+
+    default void checkWrite(long planId) {}
+  }
+
+  Listener listener() {
+    return listeners.get();
+  }
 
   /// @param states of the members that have answered
   /// @param unfit the addresses at which a member runs that does not serve the question
@@ -53,19 +67,27 @@ record Machines(StartupLinks links, MemberConfig config, OwnState own, Runnable 
     }
   }
 
-  /// Answers another member, or this one.
+  /// Answers another member, or this one. Each member hears the lineage, whatever its flags are.
   void answer(StateQuery query, Reply<MemberState> reply) {
+    boolean allowsCommands = config.healing().allowsCommands();
     own.hear(query.getLineage());
-    if (query.hasPlan()) {
+    if (query.hasPlan() && allowsCommands) {
       own.offer(query.getPlan());
     }
-    own.data().complete(own.now(), reply::complete);
-    wake.run();
+    if (query.getWriteCheckFor() != 0) {
+      listener().checkWrite(query.getWriteCheckFor());
+    }
+    listener().wake();
+    if (allowsCommands || query.getAsksAnyMember()) {
+      own.data().complete(own.now(), reply::complete);
+    } else {
+      reply.refuse(PeerMethods.notServed());
+    }
   }
 
   /// Tells a lineage to all members that take part in it, this one too. A member that misses it hears it later.
   void spread(Lineage lineage) throws InterruptedIOException {
-    askAll(addressesOf(lineage), StateQuery.newBuilder().setLineage(lineage).build());
+    askAll(addressesOf(lineage), query().toBuilder().setLineage(lineage).build());
   }
 
   private static List<List<String>> addressesOf(Lineage lineage) {
@@ -73,7 +95,7 @@ record Machines(StartupLinks links, MemberConfig config, OwnState own, Runnable 
   }
 
   StateQuery query() {
-    return StateQuery.newBuilder().setLineage(own.lineage()).build();
+    return StateQuery.newBuilder().setLineage(own.lineage()).setAsksAnyMember(true).build();
   }
 
   StateQuery offer(Plan plan) {
@@ -126,11 +148,11 @@ record Machines(StartupLinks links, MemberConfig config, OwnState own, Runnable 
   }
 
   /// For a plan from a client: asks only those participants that this member knows of.
-  Replies askKnown(Plan plan) throws InterruptedIOException {
+  Replies askKnown(Plan plan, StateQuery query) throws InterruptedIOException {
     MemberState state = own.now().build();
     Lineage known =
         Lineage.newBuilder()
-            .addAllMachines(new ClusterSurvey(new Replies(List.of(state), List.of())).machines())
+            .addAllMachines(new ClusterSurvey(new Replies(List.of(state), List.of())).knownMachines())
             .addAllMachines(state.getPlan().getResult().getMachinesList())
             .build();
     List<List<String>> addresses =
@@ -138,7 +160,7 @@ record Machines(StartupLinks links, MemberConfig config, OwnState own, Runnable 
             .flatMap(urls -> Stream.ofNullable(Roles.machineAt(known, urls)))
             .map(machine -> List.copyOf(machine.getPeerUrlsList()))
             .toList();
-    return askAll(addresses, query());
+    return askAll(addresses, query);
   }
 
   /// Asks all members that this member or another has heard of.
@@ -152,7 +174,7 @@ record Machines(StartupLinks links, MemberConfig config, OwnState own, Runnable 
     while (true) {
       ClusterSurvey survey = new ClusterSurvey(new Replies(states, unfit));
       List<List<String>> more =
-          survey.machines().stream()
+          survey.knownMachines().stream()
               .map(machine -> List.copyOf(machine.getPeerUrlsList()))
               .filter(urls -> asked.stream().allMatch(known -> Collections.disjoint(known, urls)))
               .toList();

@@ -1,4 +1,4 @@
-package dev.kvorum.healing.join;
+package dev.kvorum.healing.start;
 
 import dev.kvorum.env.Disk;
 import dev.kvorum.member.bootstrap.MemberDirectory;
@@ -10,10 +10,10 @@ import java.io.IOException;
 
 /// The identity that is left in a data directory on which the member does not run.
 record OwnData(Disk disk, MemberConfig config) {
-  /// Undoes a first start that ended before its WAL had a term. The member keeps the ID as a candidate.
+  /// Undoes a first start that ended before its WAL had a term. The member offers the same ID again.
   void discardUnusedLog() throws IOException {
     long id = WalReading.read(disk, config.walDir(), WalSnapshot.EMPTY).metadata().nodeId();
-    new MemberDirectory(disk, config).candidateId().write(id);
+    new MemberDirectory(disk, config).offeredId().write(id);
     for (String name : disk.list(config.walDir()).reversed()) {
       if (name.endsWith(".wal")) {
         disk.delete(config.walDir().resolve(name));

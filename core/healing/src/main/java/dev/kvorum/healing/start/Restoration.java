@@ -1,6 +1,7 @@
-package dev.kvorum.healing.join;
+package dev.kvorum.healing.start;
 
 import dev.kvorum.env.Disk;
+import dev.kvorum.healing.join.FoundingDraft;
 import dev.kvorum.member.bootstrap.Origin;
 import dev.kvorum.member.bootstrap.RestoreSource;
 import dev.kvorum.member.bootstrap.RestoreSource.Offer;
@@ -22,7 +23,6 @@ final class Restoration {
   private final HealingLog log;
   private final Path draft;
   private final FoundingDraft founding;
-  private boolean isInstalled;
 
   /// @param source null if the member restores no backup
   Restoration(Disk disk, MemberConfig config, @Nullable RestoreSource source, HealingLog log) {
@@ -38,10 +38,6 @@ final class Restoration {
     return source != null;
   }
 
-  boolean isInstalled() {
-    return isInstalled;
-  }
-
   Offer prepare() throws IOException {
     disk.createDirectories(draft);
     return Objects.requireNonNull(source).prepare(founding.database());
@@ -52,7 +48,6 @@ final class Restoration {
     Origin.Founder founder = FoundingDraft.founder(config, id);
     founding.seal(founder, offer.revision());
     founding.install(founder);
-    isInstalled = true;
     log.report(
         HealingStep.RESTORED,
         "all listed members are empty, and the backup holds " + offer.source(),

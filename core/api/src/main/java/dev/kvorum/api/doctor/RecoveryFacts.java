@@ -1,0 +1,16 @@
+package dev.kvorum.api.doctor;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What one member knows about a recovery.
+///
+/// @param settings null if the member has not told them
+/// @param waitingPeers the other members and former members that run, but take no part in Raft
+public record RecoveryFacts(@Nullable RecoverySettings settings, List<WaitingPeer> waitingPeers) {
+  public static final RecoveryFacts NONE = new RecoveryFacts(null, List.of());
+
+  /// @param state of its start, such as `fenced`
+  /// @param reason empty if it has given none
+  public record WaitingPeer(String name, String state, String reason) {}
+}
