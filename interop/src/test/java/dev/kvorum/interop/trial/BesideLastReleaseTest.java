@@ -1,15 +1,25 @@
 package dev.kvorum.interop.trial;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.api.etcdserverpb.StatusResponse;
 import dev.kvorum.interop.RealPrograms;
+import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
+import dev.kvorum.testing.Await;
 import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.SeededTest;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Members of this build and of the last release in one self-healing cluster. A [Load] judges what its clients see.
 @LongTier
@@ -57,6 +67,52 @@ class BesideLastReleaseTest {
         System.out.println(load.judge());
       }
     }
+  }
+
+  /// All members of the release are killed when the founder has logged the step.
+  @ParameterizedTest
+  @ValueSource(strings = {"pledged", "successor_founded", "promoted"})
+  void aRestoreThatTheReleaseHasBegunIsFinished(String step) throws IOException {
+    Program release = RealPrograms.lastRelease();
+    try (HealingCluster healing = new HealingCluster(directory, release, "--cluster-commands")) {
+      List<Node> nodes = healing.growTo(3);
+      String snapshot = directory.resolve("saved.db").toString();
+      nodes.getFirst().put("before", 1);
+      Commands.run(etcdctl(release, nodes.subList(0, 1), "snapshot", "save", snapshot));
+      nodes.getFirst().put("after", 1);
+      String[] restore = {"cluster", "restore", "--snapshot", snapshot, "--yes"};
+      Process begun = Commands.builder(etcdctl(release, nodes, restore)).start();
+      try {
+        nodes.getFirst().awaitOutput("\"healing-step\":\"" + step);
+      } finally {
+        begun.destroyForcibly();
+      }
+      healing.kill();
+      for (Node node : nodes) {
+        node.exchange(SERVER);
+        node.start();
+      }
+
+      healing.awaitHealthy();
+
+      Await.slowly(
+          "all members have the restored data",
+          () -> nodes.stream().allMatch(BesideLastReleaseTest::isRestored));
+      assertThat(Commands.run(etcdctl(SERVER, nodes, restore))).contains("is complete");
+      assertThat(Commands.run(etcdctl(SERVER, nodes, "get", "--prefix", "", "--keys-only")).strip())
+          .isEqualTo("before");
+    }
+  }
+
+  private static boolean isRestored(Node node) {
+    StatusResponse status = node.status();
+    return status != null && status.getHeader().getRevision() >= 1_000_000_000;
+  }
+
+  private static List<String> etcdctl(Program program, List<Node> nodes, String... words) {
+    String endpoints = nodes.stream().map(Node::clientUrl).collect(Collectors.joining(","));
+    String tool = program.executable().resolveSibling("etcdctl").toString();
+    return Stream.concat(Stream.of(tool, "--endpoints=" + endpoints), Stream.of(words)).toList();
   }
 
   private static void restartAs(HealingCluster healing, Node node, Program program) {
