@@ -170,7 +170,7 @@ groups:
       - alert: KvorumClusterCommand
         expr: >-
           time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",
-            step=~"pledged|successor_founded|command_followed"}[60m]) < 60 * 60
+            step=~"pledged|successor_founded|command_followed|fenced"}[60m]) < 60 * 60
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} took part in `etcdctl cluster` ({{ $labels.step }}). Check who has run it."

@@ -26,6 +26,8 @@ tests:
         values: 0x118 7140x80
       - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="command_followed"}'
         values: 0x118 7140x80
+      - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="fenced"}'
+        values: 0x118 7140x80
       - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="plan_ended"}'
         values: 0x118 7140x80
       - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="space_blocked"}'
@@ -64,6 +66,7 @@ tests:
           - {labels: '{alertname="KvorumClusterCommand", step="pledged"}', value: 1}
           - {labels: '{alertname="KvorumClusterCommand", step="successor_founded"}', value: 1}
           - {labels: '{alertname="KvorumClusterCommand", step="command_followed"}', value: 1}
+          - {labels: '{alertname="KvorumClusterCommand", step="fenced"}', value: 1}
           - {labels: '{alertname="KvorumClusterCommandFailed", step="plan_ended"}', value: 1}
           - {labels: '{alertname="KvorumSpaceBlocked", step="space_blocked"}', value: 1}
           - {labels: '{alertname="KvorumAlarmCleared", step="alarm_cleared"}', value: 1}
