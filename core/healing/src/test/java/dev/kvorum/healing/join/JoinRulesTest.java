@@ -38,7 +38,7 @@ class JoinRulesTest {
   }
 
   private enum Learner {
-    NONE, JOINING, PERMANENT, CALLER, DAMAGED_CALLER
+    NONE, JOINING, STALLED, PERMANENT, CALLER, DAMAGED_CALLER
   }
 
   /// @param others the voters from member 2 on
@@ -68,12 +68,13 @@ class JoinRulesTest {
           !hasEtcd && isUrlFree && input.healthyVoters() > voters / 2 && input.learner() != Learner.JOINING;
       boolean mayPromote =
           !hasEtcd && input.learner() == Learner.CALLER && input.healthyVoters() + 1 > (voters + 1) / 2;
+      Decision addition =
+          input.learner() == Learner.STALLED
+              ? new Decision.RemoveStalled(learner(8))
+              : new Decision.AddLearner(input.callerUrl() == 2 ? voter(2) : null);
       Decision expected =
           switch (input.kind()) {
-            case ADD ->
-                input.isCallerLearner()
-                    ? new Decision.Done()
-                    : mayAdd ? new Decision.AddLearner(input.callerUrl() == 2 ? voter(2) : null) : null;
+            case ADD -> input.isCallerLearner() ? new Decision.Done() : mayAdd ? addition : null;
             case CHECK -> mayAdd ? new Decision.Confirm() : null;
             case PROMOTE -> mayPromote ? new Decision.Promote(learner(CALLER)) : null;
             case UNRECOGNIZED -> throw new AssertionError();
@@ -134,6 +135,7 @@ class JoinRulesTest {
         new ClusterHealth(CLUSTER, 1, input.isLeaderHealthy(), membership, statuses, etcdMembers, kinds);
     MemberConfig caller = config(input.callerUrl(), 1).withCluster(cluster -> cluster.withLearnersMax(2));
     JoinRequest request = JoinService.request(caller, input.kind(), CALLER, 100);
-    return new JoinRules(LEADER, health, 100, request, null).decide();
+    ClusterMember stalled = input.learner() == Learner.STALLED ? learner(8) : null;
+    return new JoinRules(LEADER, health, 100, request, stalled).decide();
   }
 }

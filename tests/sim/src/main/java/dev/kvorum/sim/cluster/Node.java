@@ -319,16 +319,16 @@ public final class Node {
           target != null && cluster.restoresAutomatically() && !isReadReplica()
               ? new AutoRestore(context.world(), config, target, Runnable::run)
               : null;
-      Succession commands = newSuccession(context, net, target);
+      // In a cluster without self-healing, no successor can appear.
+      boolean mayMeetSuccessor = config.healing().autoJoin() || cluster.scenario().selfHeals();
+      Succession commands = mayMeetSuccessor ? newSuccession(context, net, target) : null;
       succession = commands;
-      Startup startup =
-          config.healing().autoJoin()
-              ? StartMachine.through(net.startup(), source, commands)
-              : commands.guard(Startup.of(this::origin));
+      Startup startup = startup(commands, net, source);
       Extension.Factory extensions =
           (local, actions) ->
               Stream.<@Nullable Extension>of(
-                      new Healing(local, actions, commands.status()), commands.extension(local, actions),
+                      commands == null ? new Healing(local, actions) : new Healing(local, actions, commands.status()),
+                      commands == null ? null : commands.extension(local, actions),
                       target == null ? null : new ContinuousBackup(local, target))
                   .filter(Objects::nonNull)
                   .toList();
@@ -348,6 +348,14 @@ public final class Node {
       }
       process.kill("cannot start: " + e);
     }
+  }
+
+  private Startup startup(@Nullable Succession commands, SimLinks net, @Nullable RestoreSource source) {
+    Startup plain = Startup.of(this::origin);
+    if (commands == null) {
+      return plain;
+    }
+    return config.healing().autoJoin() ? StartMachine.through(net.startup(), source, commands) : commands.guard(plain);
   }
 
   private Succession newSuccession(MemberContext context, SimLinks net, @Nullable BackupTarget target) {
