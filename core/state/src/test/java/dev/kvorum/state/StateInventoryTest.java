@@ -3,6 +3,7 @@ package dev.kvorum.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.Disks;
@@ -55,6 +56,15 @@ class StateInventoryTest {
       assertThat(inventory.keys().heapBytes())
           .isCloseTo(machine.keys().heapBytes() + machine.leases().heapBytes(), Percentage.withPercentage(30));
     }
+  }
+
+  @Test
+  void theRecordThatHasRaisedTheRevisionIsNoKey() throws IOException {
+    try (Refounding state = Refounding.begin(disk, file, BoltOptions.defaults())) {
+      state.skipTo(1_000_000_000);
+      state.commit();
+    }
+    assertThat(read(Long.MAX_VALUE).keys().keys()).isEqualTo(2_700);
   }
 
   @Test

@@ -71,6 +71,9 @@ final class ClusterRun {
       }
       if (call.truth("yes")) {
         run.carryOut(planned.getKey(), plan.bytes(Pb.CommandResponse.PLAN));
+        if (hasBegun) {
+          call.err().line("That was the end of the earlier command, and not a second run. To begin one, repeat it.");
+        }
       } else {
         call.err().line(hasBegun ? "Add --yes to wait for its end." : "Nothing has changed. Add --yes to go ahead.");
       }

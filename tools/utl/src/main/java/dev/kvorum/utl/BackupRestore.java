@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.text.ParseException;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +37,7 @@ final class BackupRestore {
             Catalog catalog = source.catalogFor(call.text("history"), moment);
             long revision = replay(disk, call, catalog, moment, db).revision();
             if (bump > 0) {
-              checkBump(source, catalog.history(), revision, bump);
+              checkBump(source, call.text("history").isEmpty() ? null : catalog.history(), revision, bump);
             }
           };
       new Restore(disk, call).restore(source.url().toString(), state);
@@ -87,19 +88,26 @@ final class BackupRestore {
   }
 
   /// Another history may be an earlier restore, whose revisions the clients have seen. It may also be unrelated.
-  private static void checkBump(BackupSource source, History restored, long revision, long bump) throws IOException {
+  ///
+  /// @param named null if the operator has named no history. All of them are then known to be related
+  private static void checkBump(BackupSource source, @Nullable History named, long revision, long bump)
+      throws IOException {
+    long relatedDistance = 0;
     for (History history : History.all(source.store(), source.keys())) {
       ObjectName tail = history.tail();
       long distance = tail == null ? 0 : tail.end().revision() - revision;
-      if (distance >= bump && history.equals(restored)) {
-        throw new IOException("the cluster has made " + distance + " more revisions; raise --bump-revision above that");
-      }
-      if (distance >= bump) {
+      if (named == null || history.equals(named)) {
+        relatedDistance = Math.max(relatedDistance, distance);
+      } else if (distance >= bump) {
         LOG.atWarn()
             .addKeyValue("history", history.name())
             .addKeyValue("revisions-ahead", distance)
             .log("another cluster at this URL has higher revisions; if its clients move here, raise --bump-revision");
       }
+    }
+    if (relatedDistance >= bump) {
+      throw new IOException(
+          "the cluster has made " + relatedDistance + " more revisions; raise --bump-revision above that");
     }
   }
 

@@ -74,6 +74,17 @@ class ReleasedDataTest {
     }
   }
 
+  @Test
+  void aMomentFromBeforeARestoreNeedsABumpAboveTheLaterTimeline() throws Exception {
+    Path key = Files.write(directory.resolve("key"), Base64.getEncoder().encode(new byte[32]));
+    unpack(RELEASED.resolve("1632d9fd/backup.tgz"), directory);
+    SampleBackup backup = new SampleBackup(directory.resolve("backup"), key.toString());
+
+    assertThat(backup.restore(directory.resolve("low"), "--revision=10").err()).contains("raise --bump-revision");
+    assertThat(backup.restore(directory.resolve("high"), "--revision=10", "--bump-revision=2000000000").status())
+        .isZero();
+  }
+
   private static List<Path> archives(String suffix) throws IOException {
     try (Stream<Path> files = Files.walk(RELEASED)) {
       List<Path> archives = files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();

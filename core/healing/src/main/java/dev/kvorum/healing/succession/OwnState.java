@@ -118,7 +118,7 @@ final class OwnState {
     return state.setPlan(plan)
         .setLineage(durable.getLineage())
         .setStartState(status.state().label())
-        .setActivity(obstacle == null ? activity : obstacle.getWhy() + "; " + obstacle.getNext())
+        .setActivity(obstacle == null || !activity.isEmpty() ? activity : obstacle.getWhy() + "; " + obstacle.getNext())
         .setDiskFreeBytes(diskFreeBytes)
         .setFreeBytes(Math.max(0, diskFreeBytes - fixed.getWalBytes()))
         .addAllKnownMembers(known.all())

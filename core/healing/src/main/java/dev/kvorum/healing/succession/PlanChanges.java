@@ -44,6 +44,9 @@ record PlanChanges(Plan plan, ClusterSurvey survey, AuthView rights, @Nullable S
 
   private void compareWith(StateInventory next, MemberState now, PlanSummary.Builder summary) {
     boolean revokes = plan.getResult().getCommand().getRevokesLeases();
+    if (plan.getResult().getCommand().getSnapshotBytes() > 0) {
+      summary.setSource(summary.getSource() + " at revision " + next.keys().revision());
+    }
     long leasedKeys = next.keys().leasedKeys();
     add(summary, "keys", count(now, now.getKeys()), next.keys().keys() - (revokes ? leasedKeys : 0) + "");
     add(summary, "leases", count(now, now.getLeases()), revokes ? "0" : next.leases() + "");

@@ -133,9 +133,10 @@ final class Planner {
     } else if (data != null && rights.isEnabled() && !data.auth().isEnabled()) {
       throw PlanRules.refusal("the data has authentication off, so every client could then change all keys" + override);
     } else if (data != null && !isRoot(data.auth(), request, caller)) {
+      String advice = rights.isEnabled() ? "Make sure that you know" : "Add --user root, with";
       throw PlanRules.refusal(
-          "the data has authentication on, and its users would refuse your credentials, also for another restore."
-              + " Make sure that you know the root password of that moment" + override);
+          "the data has authentication on, and its users would refuse your credentials, also for another restore. "
+              + advice + " the root password of that moment" + override);
     }
   }
 

@@ -5,11 +5,11 @@ import dev.kvorum.api.clusterpb.ClusterCommand.Kind;
 import dev.kvorum.env.GoDuration;
 import dev.kvorum.env.GoQuote;
 import dev.kvorum.member.bootstrap.BackupAccess.Timeline;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /// Compares a plan with all timelines in the store. Pure functions, which throw a refusal as an [EtcdException].
 ///
@@ -101,9 +101,9 @@ record TimelineRules(ClusterCommand command, ClusterSurvey survey, BackupEvidenc
             "the backup has the later timeline " + timeline.name() + ", which ends at revision " + timeline.revision()
                 + " and was written " + age(timeline) + " ago. "
                 + (timeline.beganEmpty() ? "An empty cluster was founded" : "A cluster was restored or recovered")
-                + " without the members that answer. Start its members if you can. Otherwise continue its data with `"
-                + "etcdctl cluster recover --history " + timeline.name() + "`, or discard its writes with"
-                + " --ignore-timeline " + timeline.name());
+                + " without the members that answer. Start its members if you can. Otherwise continue its data with"
+                + " `etcdctl cluster " + (command.getKind() == Kind.RECOVER ? "recover" : "restore") + " --history "
+                + timeline.name() + "`, or discard its writes with --ignore-timeline " + timeline.name());
       }
     }
   }
@@ -127,12 +127,18 @@ record TimelineRules(ClusterCommand command, ClusterSurvey survey, BackupEvidenc
     }
   }
 
-  /// The timelines that the operator has overruled, or has given up for a later one.
+  /// The timelines that the operator has overruled or has given up for another one. After the loss of all members, that
+  /// is also the one with the highest revision, which is earlier than that of the empty cluster.
   List<String> warnings() {
     List<Timeline> later = later();
     boolean continuesLater =
         command.getKind() == Kind.RECOVER && later.stream().anyMatch(each -> each.name().equals(command.getHistory()));
-    List<Timeline> givenUp = Stream.concat(later.stream(), continuesLater ? own().stream() : Stream.empty()).toList();
+    List<Timeline> givenUp = new ArrayList<>(later);
+    givenUp.addAll(continuesLater ? own() : List.of());
+    all().stream()
+        .max(Comparator.comparingLong(Timeline::revision))
+        .filter(timeline -> !own().contains(timeline) && timeline.revision() > survey.own().getRevision())
+        .ifPresent(givenUp::add);
     return all().stream()
         .filter(timeline -> isIgnored(timeline) || givenUp.contains(timeline))
         .filter(timeline -> !timeline.name().equals(command.getHistory()))

@@ -49,7 +49,7 @@ class TimelineRulesTest {
   @Test
   void aLaterTimelineIsRefusedUntilItIsContinuedOrIgnored() {
     assertRefused(rules(RECOVER, OWN, RESTORED), "recover --history restored");
-    assertRefused(rules(RESTORE, OWN, RESTORED), "--ignore-timeline restored");
+    assertRefused(rules(RESTORE, OWN, RESTORED), "restore --history restored");
     TimelineRules continued = rules(RECOVER.toBuilder().setHistory("restored").build(), OWN, RESTORED);
     TimelineRules ignored = rules(RECOVER.toBuilder().addIgnoredTimelines("restored").build(), OWN, RESTORED);
     assertAccepted(continued);
@@ -77,6 +77,13 @@ class TimelineRulesTest {
   void aMajorityThatHasOutlivedTheCutMustBeSilentForLongerThanAnIdleOne() {
     assertRefused(rules(RECOVER, timeline("own", CLUSTER, 1, 50)), "An idle majority may still serve");
     assertAccepted(rules(RECOVER, timeline("own", CLUSTER, 1, 70)));
+  }
+
+  @Test
+  void aRestoreIntoAnEmptyClusterNamesTheLastTimelineUnlessThatIsItsSource() {
+    Timeline lost = timeline("lost", 66, 1, 500);
+    assertThat(rules(RESTORE, lost).warnings()).singleElement().asString().startsWith("The timeline lost is not");
+    assertThat(rules(RESTORE.toBuilder().setHistory("lost").build(), lost).warnings()).isEmpty();
   }
 
   @Test

@@ -47,7 +47,7 @@ public final class KeyCensus {
   private void add(KeySlice slice) throws IOException {
     LeaseKeys leased = new LeaseKeys();
     for (IndexView.Walk walk = slice.walk(); walk.next(); ) {
-      if (walk.isLive()) {
+      if (walk.isLive() && walk.keyLength() > 0) { // a restore raises the revision with a record that has no key
         keys++;
         liveBytes += walk.keyLength() + walk.entry().valueBytes();
       }
