@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Settings that would break a later recovery, and members that are held in a state of their start.
+/// Settings that would break a later recovery, a recovery that the members have missed, and members that are held in a
+/// state of their start.
 final class RecoveryRules {
   private RecoveryRules() {}
 
@@ -22,12 +23,27 @@ final class RecoveryRules {
         }
       }
     }
+    cluster.answering().stream()
+        .map(member -> member.facts().recovery().replacingHistory())
+        .filter(history -> !history.isEmpty())
+        .findFirst()
+        .ifPresent(history -> findings.add(replaced(cluster, history)));
     Map<String, WaitingPeer> byName = new TreeMap<>();
     cluster.answering().stream()
         .flatMap(member -> member.facts().recovery().waitingPeers().stream())
         .forEach(peer -> byName.putIfAbsent(peer.name(), peer));
     cluster.answering().forEach(member -> byName.remove(member.name()));
     byName.values().forEach(peer -> findings.add(waiting(cluster, peer)));
+  }
+
+  private static Finding replaced(ClusterFacts cluster, String history) {
+    return new Finding(
+        Problem.CLUSTER_REPLACED, true, 0,
+        "These members have missed a restore or a recovery: the backup has the later timeline " + history + ". Their"
+            + " writes are set aside when a member of that cluster returns.",
+        "Stop the clients, and start the missing members. If these are lost, continue their data. The command prints"
+            + " that plan, and changes nothing. If that timeline is not wanted, delete its directory in the store.",
+        cluster.atAll("cluster restore --history " + Step.quote(history)));
   }
 
   private static Finding waiting(ClusterFacts cluster, WaitingPeer peer) {

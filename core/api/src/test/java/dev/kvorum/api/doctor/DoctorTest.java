@@ -137,7 +137,7 @@ class DoctorTest {
   @Test
   void settingsThatWouldBreakARecoveryAreReportedBeforehand() {
     RecoverySettings usual = new RecoverySettings("m", false, true, 1, 1, false, 7, List.of());
-    all.forEach(draft -> draft.recovery = new RecoveryFacts(usual, List.of()));
+    all.forEach(draft -> draft.recovery = new RecoveryFacts(usual, List.of(), ""));
     assertFound();
     Map<String, RecoverySettings> odd =
         Map.of(
@@ -148,15 +148,23 @@ class DoctorTest {
             "--backup-url", new RecoverySettings("m2", true, true, 1, 1, false, 0, List.of()));
     odd.forEach(
         (flag, settings) -> {
-          follower.recovery = new RecoveryFacts(settings, List.of());
+          follower.recovery = new RecoveryFacts(settings, List.of(), "");
           assertFound("recovery-at-risk");
           assertThat(findings().getFirst().message()).startsWith("Member m2").contains(flag);
         });
   }
 
   @Test
+  void aClusterThatHasMissedARecoveryIsCritical() {
+    leader.recovery = new RecoveryFacts(null, List.of(), "later");
+    assertFound("cluster-replaced!");
+    assertThat(command()).endsWith("cluster restore --history later");
+  }
+
+  @Test
   void aFencedMemberIsReportedWithItsState() {
-    leader.recovery = new RecoveryFacts(null, List.of(new RecoveryFacts.WaitingPeer("m4", "fenced", "no flag")));
+    leader.recovery =
+        new RecoveryFacts(null, List.of(new RecoveryFacts.WaitingPeer("m4", "fenced", "no flag")), "");
     assertFound("member-waiting");
     assertThat(findings().getFirst().message()).contains("m4", "fenced");
   }

@@ -34,17 +34,23 @@ public record HistoryOrigin(HistoryEnd end, SegmentHeader header) {
     return Objects.requireNonNullElse(end.tail(), end.last()).end().timeMillis();
   }
 
+  /// Whether this history has begun with data after `other`, and on the machines of its `owner`.
+  public boolean hasTakenPlaceOf(History other, Owner owner) {
+    return !header.getLineage().getBeganEmpty() && isAfter(other) && hasMembersOf(owner);
+  }
+
+  private boolean hasMembersOf(Owner other) {
+    Owner owner = header.getOwner();
+    return owner.getTokenHash() == other.getTokenHash()
+        && !Collections.disjoint(owner.getPeerUrlsList(), other.getPeerUrlsList());
+  }
+
   /// Whether the cluster of this history has taken the place of the cluster of `other`. An empty cluster replaces none.
   /// If `other` has grown since this history began, this is a clone, unless it has the same members and outlives it.
   public boolean descendsFrom(HistoryOrigin other) {
-    Owner owner = header.getOwner();
-    Owner otherOwner = other.header.getOwner();
-    boolean hasSameMembers =
-        owner.getTokenHash() == otherOwner.getTokenHash()
-            && !Collections.disjoint(owner.getPeerUrlsList(), otherOwner.getPeerUrlsList());
     return !header.getLineage().getBeganEmpty()
         && isAfter(other.end.history())
         && (header.getLineage().getEarlierEndsList().contains(other.end.id())
-            || (hasSameMembers && writtenAtMillis() > other.writtenAtMillis()));
+            || (hasMembersOf(other.header.getOwner()) && writtenAtMillis() > other.writtenAtMillis()));
   }
 }

@@ -71,6 +71,12 @@ public final class BackupStatus {
                   + " or with `etcdutl backup restore --history`. If it is not wanted, delete it")
           .log("this cluster began empty, but the backup holds the data of an earlier cluster");
     }
+    if (!now.getReplacingHistory().isEmpty() && isWarningDue(now.getReplacingHistory())) {
+      LOG.atError()
+          .addKeyValue("history", now.getReplacingHistory())
+          .addKeyValue("next", "stop the clients, and run `etcdctl doctor`. New writes may be set aside")
+          .log("the backup shows that a restore or a recovery has replaced this cluster");
+    }
   }
 
   void buffered(long bytes) {

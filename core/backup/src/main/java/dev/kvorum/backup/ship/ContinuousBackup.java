@@ -248,6 +248,7 @@ public final class ContinuousBackup implements Extension {
         BackupProgress.newBuilder()
             .setHistoryId(shipment.history().id())
             .setUnrestoredHistory(shipper.unrestored())
+            .setReplacingHistory(shipper.replacing())
             .setIndex(shipment.tail().index())
             .setLagNanos(shipment.isRestorable() ? clock.nanos() - viewedAtNanos : status.progress().getLagNanos())
             .setSnapshotMillis(shipment.snapshot() == null ? 0 : shipment.snapshot().end().timeMillis())

@@ -27,6 +27,7 @@ final class LogShipper {
   private boolean isWriterCurrent;
   private List<History> listed = List.of();
   private volatile String unrestored = "";
+  private volatile String replacing = "";
 
   /// The last segment of a history.
   record Tail(History history, ObjectName segment) {}
@@ -69,6 +70,11 @@ final class LogShipper {
   /// See [OtherHistories#unrestored]. Any thread.
   String unrestored() {
     return unrestored;
+  }
+
+  /// See [OtherHistories#replacing]. Any thread.
+  String replacing() {
+    return replacing;
   }
 
   /// For a member that no longer leads: sends the remaining entries, in case that no other member takes over.
@@ -120,6 +126,7 @@ final class LogShipper {
     OtherHistories others = new OtherHistories(listed.stream().filter(each -> !each.equals(history)).toList(), status);
     opened.resume(tail, log, others);
     unrestored = others.unrestored(opened.lineage(), log.end().revision());
+    replacing = others.replacing(history, opened.lineage(), Owners.of(local));
     if (writer == null || !Objects.equals(tail, writer.tail())) {
       LOG.atInfo()
           .addKeyValue("history", history.name())

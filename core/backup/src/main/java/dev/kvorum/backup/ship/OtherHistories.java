@@ -1,8 +1,10 @@
 package dev.kvorum.backup.ship;
 
 import dev.kvorum.api.backuppb.Lineage;
+import dev.kvorum.api.backuppb.Owner;
 import dev.kvorum.backup.format.History;
 import dev.kvorum.backup.restore.HistoryEnd;
+import dev.kvorum.backup.restore.HistoryOrigin;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -49,6 +51,24 @@ final class OtherHistories {
         .max(Comparator.comparingLong(HistoryEnd::revision))
         .map(end -> end.history().name())
         .orElse("");
+  }
+
+  /// The name of a history that has begun with data after `own`, at the addresses of this cluster, or the empty string.
+  /// These members have then missed a restore or a recovery, and reach no member that could tell them.
+  String replacing(History own, Lineage lineage, Owner owner) {
+    for (History history : histories) {
+      boolean isEarlier =
+          lineage.getEarlierEndsList().stream().anyMatch(id -> (int) (id >> Integer.SIZE) == history.id());
+      try {
+        HistoryEnd end = isEarlier || history.clusterId() == own.clusterId() ? null : HistoryEnd.read(history);
+        if (end != null && HistoryOrigin.read(end).hasTakenPlaceOf(own, owner)) {
+          return history.name();
+        }
+      } catch (IOException e) {
+        // the next listing reads it again
+      }
+    }
+    return "";
   }
 
   private List<HistoryEnd> ends() {

@@ -174,7 +174,8 @@ record ClusterReport(MemberView local, FactsSurvey.Result survey, boolean isRoot
         told.hasSettings() ? PeerSettings.decode(name, told.getIsReadReplica(), told.getSettings()) : null,
         told.getWaitingPeersList().stream()
             .map(peer -> new RecoveryFacts.WaitingPeer(peer.getName(), peer.getState(), peer.getReason()))
-            .toList());
+            .toList(),
+        told.getReplacingHistory());
   }
 
   private NetworkFacts.Link decode(PeerLink told) {

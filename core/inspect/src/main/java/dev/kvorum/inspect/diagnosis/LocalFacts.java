@@ -215,6 +215,7 @@ final class LocalFacts {
           .addAllBackupKeyIds(backup.keyIds())
           .setLacksLeadersObjects(backup.status().lacksLeadersObjects())
           .setUnrestoredHistory(backup.status().progress().getUnrestoredHistory())
+          .setReplacingHistory(backup.status().progress().getReplacingHistory())
           .setBackupAgeSeconds(seconds(backup.status().progress().getLagNanos()))
           .setBackupIntervalSeconds(seconds(backup.options().intervalNanos()));
     }

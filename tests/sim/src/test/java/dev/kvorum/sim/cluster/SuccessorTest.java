@@ -9,12 +9,17 @@ import dev.kvorum.api.clusterpb.PlannedChange;
 import dev.kvorum.api.clusterpb.PlannedMember;
 import dev.kvorum.api.etcdserverpb.AlarmRequest;
 import dev.kvorum.api.etcdserverpb.AlarmType;
+import dev.kvorum.backup.format.BackupKeys;
+import dev.kvorum.backup.ship.BackupOptions;
+import dev.kvorum.backup.ship.BackupStatus;
+import dev.kvorum.backup.ship.BackupTarget;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.healing.join.StartState;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.config.HealingOptions;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Reply;
+import dev.kvorum.sim.backup.MemoryStore;
 import dev.kvorum.sim.client.KvClient;
 import dev.kvorum.sim.client.MemberOperator;
 import dev.kvorum.sim.client.Requests;
@@ -109,6 +114,30 @@ class SuccessorTest {
     long thawNanos = stage.scheduler.now();
     operated.put(leader, "after");
     assertThat(stage.scheduler.now() - thawNanos).isLessThan(2 * SECOND);
+  }
+
+  @Test
+  void aReplacedMajorityThatReachesNoSuccessorFindsItInTheBackup() {
+    MemoryStore store = new MemoryStore();
+    BackupOptions options = new BackupOptions(SECOND / 2, 10 * SECOND, 900 * SECOND, 0, 9, 1 << 20);
+    operated.cluster.backUpTo(node -> new BackupTarget("test", store, BackupKeys.NONE, options, stage.random.split()));
+    all.forEach(Node::kill);
+    operated.awaitVoters(all);
+    operated.pass(15 * SECOND);
+    operated.shutDown(others);
+    operated.recover(survivor);
+    operated.pass(15 * SECOND);
+    assertThat(replacingHistory(survivor)).isEmpty();
+
+    operated.shutDown(List.of(survivor));
+    operated.down.removeAll(others);
+
+    operated.await("the report", () -> others.stream().noneMatch(node -> replacingHistory(node).isEmpty()));
+  }
+
+  private static String replacingHistory(Node node) {
+    BackupStatus backup = node.backup();
+    return backup == null ? "" : backup.progress().getReplacingHistory();
   }
 
   @Test
