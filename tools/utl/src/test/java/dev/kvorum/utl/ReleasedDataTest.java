@@ -80,7 +80,8 @@ class ReleasedDataTest {
     unpack(RELEASED.resolve("1632d9fd/backup.tgz"), directory);
     SampleBackup backup = new SampleBackup(directory.resolve("backup"), key.toString());
 
-    assertThat(backup.restore(directory.resolve("low"), "--revision=10").err()).contains("raise --bump-revision");
+    assertThat(backup.restore(directory.resolve("low"), "--revision=10", "--bump-revision=1000000000").err())
+        .contains("raise --bump-revision");
     assertThat(backup.restore(directory.resolve("high"), "--revision=10", "--bump-revision=2000000000").status())
         .isZero();
   }
