@@ -90,9 +90,8 @@ class SuccessorTest {
     stage.moveLeaderTo(leader);
     long thawNanos = stage.scheduler.now() + 30 * SECOND + SECOND / 3; // between two calls of the survivor
     others.forEach(node -> Objects.requireNonNull(node.host()).pause(thawNanos - stage.scheduler.now()));
+    operated.cluster.isolate(survivor); // or its calls would wait for them, and be what stops them
     operated.recover(survivor);
-    // The survivor's calls must not be what stops them.
-    others.forEach(node -> operated.cluster.network().cut(survivor.address(), node.address()));
     operated.pass(thawNanos - SECOND / 100 - stage.scheduler.now());
     operated.cluster.network().heal();
     Request.Put put = Request.Put.of(Bytes.utf8("after"), Bytes.EMPTY);
