@@ -157,7 +157,7 @@ final class RecordReader {
   /// A length field is never half written: one of zero with the head of a record behind it was damaged later, and that
   /// record may have been acknowledged. Anything else behind the end was never read as a record, and is overwritten.
   private void requireNoRecordBehind(long left) throws IOException {
-    if (left > HEAD_BYTES && toldLength(left - HEAD_BYTES) != NO_RECORD) {
+    if (left > HEAD_BYTES && toldLength(Math.min(left - HEAD_BYTES, sectorLeft())) != NO_RECORD) {
       throw corrupt("wal: a record's length field is zero");
     }
   }
@@ -190,7 +190,7 @@ final class RecordReader {
       throw corrupt("wal: impossible record length field 0x" + SegmentName.hex(lengthField));
     }
     if (length + padding > available) {
-      requireAgreedLength((int) length, available);
+      requireAgreedLength((int) length);
       return torn("wal: segment ends inside a record of " + length + " bytes");
     }
     int start = load(recordOffset + HEAD_BYTES, (int) length + padding);
@@ -249,18 +249,37 @@ final class RecordReader {
 
   /// For a record that may be torn: if what there is of it tells another length than its frame, then the frame's length
   /// was damaged later, and what follows may have been acknowledged.
-  private void requireAgreedLength(int length, long available) throws IOException {
+  /// A header that reaches into the next sector can be torn itself, so it counts only if its record is whole.
+  private void requireAgreedLength(int length) throws IOException {
+    long available = fileSize - recordOffset - HEAD_BYTES;
     long told = toldLength(available);
     if (told > 0 && told != length) {
-      throw corrupt("wal: record length field disagrees with its record");
+      boolean isHeaderInSector = toldLength(Math.min(available, sectorLeft())) > 0;
+      if (isHeaderInSector || (told <= Math.min(available, RECORD_BYTES_MAX) && isWhole((int) told))) {
+        throw corrupt("wal: record length field disagrees with its record");
+      }
     }
   }
 
-  /// The record length according to the record's own header; 0 if the header is incomplete, and [#NO_RECORD] if the
-  /// bytes are no header. Only bytes in the length field's sector count, because they were written together with it.
+  private boolean isWhole(int length) throws IOException {
+    int start = load(recordOffset + HEAD_BYTES, length);
+    if (!parse(start, start + length)) {
+      return false;
+    }
+    crc.seed(validCrc);
+    crc.update(window, dataStart, dataEnd - dataStart);
+    return crc.value() == recordCrc;
+  }
+
+  /// The bytes that follow the length field in its sector. They were written together with it.
+  private long sectorLeft() {
+    return SECTOR_BYTES - HEAD_BYTES - recordOffset % SECTOR_BYTES;
+  }
+
+  /// The record length according to the first `available` bytes of the record's own header; 0 if the header is
+  /// incomplete, and [#NO_RECORD] if the bytes are no header.
   private long toldLength(long available) throws IOException {
-    long sectorLeft = SECTOR_BYTES - HEAD_BYTES - recordOffset % SECTOR_BYTES;
-    int headMax = (int) Math.min(Math.min(available, sectorLeft), RECORD_HEAD_BYTES_MAX);
+    int headMax = (int) Math.min(available, RECORD_HEAD_BYTES_MAX);
     int at = load(recordOffset + HEAD_BYTES, headMax);
     int end = at + headMax;
     int[] position = {at};
@@ -301,7 +320,7 @@ final class RecordReader {
     int end = start + length + padding;
     for (int from = start, to = start + SECTOR_BYTES - inSector; from < end; from = to, to += SECTOR_BYTES) {
       if (isZero(from, Math.min(to, end))) {
-        requireAgreedLength(length, length);
+        requireAgreedLength(length);
         return torn(what);
       }
     }

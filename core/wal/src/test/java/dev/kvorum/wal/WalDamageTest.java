@@ -18,7 +18,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,7 +45,7 @@ class WalDamageTest {
     try (Wal wal = Wal.create(disk, directory, WalTest.METADATA, OPTIONS)) {
       wal.append(STATE, WalTest.entries(1, 1, 3, 6000));
       wal.sync();
-      long head = headOfSecondSegment();
+      long head = endOf(directory.resolve("0000000000000001-0000000000000004.wal"));
       for (int i = 0; i < 5; i++) {
         offsets.add((int) head);
         wal.append(HardState.EMPTY, List.of(WalTest.entry(1, 4 + i, 1500)));
@@ -57,8 +59,8 @@ class WalDamageTest {
     assertThat(last).exists();
   }
 
-  private long headOfSecondSegment() throws IOException {
-    byte[] bytes = Files.readAllBytes(directory.resolve("0000000000000001-0000000000000004.wal"));
+  private static long endOf(Path segment) throws IOException {
+    byte[] bytes = Files.readAllBytes(segment);
     ByteBuffer buffer = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     int at = 0;
     while (buffer.getLong(at) != 0) {
@@ -273,6 +275,28 @@ class WalDamageTest {
   void aDamagedLengthIsNotTakenForATornTail() throws Exception {
     edit(last, bytes -> bytes[offsets.get(2) + 3] ^= 0x01);
     assertCorrupt(last, "wal: record length field disagrees with its record");
+  }
+
+  @Test
+  void aDamagedLengthIsFoundAtEveryPlaceInASector() throws Exception {
+    Set<Long> places = new HashSet<>();
+    for (int size = 100; size < 100 + 2 * 512; size += 4) {
+      directory = root.resolve("wal" + size);
+      long frame;
+      try (Wal wal = Wal.create(disk, directory, WalTest.METADATA, OPTIONS)) {
+        wal.append(HardState.EMPTY, List.of(WalTest.entry(1, 1, size)));
+        wal.sync();
+        last = directory.resolve("0000000000000000-0000000000000000.wal");
+        frame = endOf(last);
+        wal.append(HardState.EMPTY, List.of(WalTest.entry(1, 2, 40)));
+        wal.sync();
+      }
+      places.add(frame % 512);
+      edit(last, bytes -> bytes[(int) frame + 1] ^= 0x20);
+
+      assertCorrupt(last, "disagrees with its record");
+    }
+    assertThat(places).hasSize(512 / 8);
   }
 
   @Test
