@@ -17,9 +17,6 @@ import java.util.List;
 ///
 /// Large proposals leave an eighth of it for small ones.
 public final class WriteBacklog {
-  /// The work for an entry besides its bytes, in units of the work for one byte.
-  public static final int ENTRY_COST = 1024;
-
   private static final int SMALL_BYTES_MAX = 4 * 1024;
 
   /// What an entry takes besides its data.
@@ -30,7 +27,6 @@ public final class WriteBacklog {
   private final StateMemory state;
   private final ArrayDeque<Run> unapplied = new ArrayDeque<>();
   private long unappliedBytes;
-  private long appliedBytes;
 
   /// Entries that were appended together.
   private record Run(long lastIndex, long bytes) {}
@@ -104,22 +100,10 @@ public final class WriteBacklog {
     }
   }
 
-  /// Rises by the bytes and the [#ENTRY_COST] of each entry that is applied, whichever member has proposed it.
-  public long appliedCost() {
-    removeApplied();
-    return appliedBytes + node.applied() * (ENTRY_COST - ENTRY_BYTES);
-  }
-
   private long heldBytes() {
-    removeApplied();
-    return unappliedBytes + state.pendingBytes();
-  }
-
-  private void removeApplied() {
     while (!unapplied.isEmpty() && unapplied.getFirst().lastIndex() <= node.applied()) {
-      long bytes = unapplied.removeFirst().bytes();
-      unappliedBytes -= bytes;
-      appliedBytes += bytes;
+      unappliedBytes -= unapplied.removeFirst().bytes();
     }
+    return unappliedBytes + state.pendingBytes();
   }
 }

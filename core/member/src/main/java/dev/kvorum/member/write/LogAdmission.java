@@ -4,7 +4,6 @@ import dev.kvorum.member.apply.AppliedState;
 import dev.kvorum.member.apply.CommitTime;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.RaftLoop;
-import dev.kvorum.member.consensus.WriteBacklog;
 import dev.kvorum.member.peer.PeerState;
 import dev.kvorum.member.peer.PeerView;
 import dev.kvorum.member.request.FairGate;
@@ -31,7 +30,6 @@ final class LogAdmission {
 
   private final MemberConfig config;
   private final RaftLoop raftLoop;
-  private final WriteBacklog backlog;
   private final MemoryBudget memory;
   private final AppliedState state;
   private final Contention contention;
@@ -40,23 +38,21 @@ final class LogAdmission {
   private final FairGate<Proposal> costlyGate;
   private final Predicate<Proposal> hasMemory;
   private final Predicate<Proposal> mayEnter;
-  private final AtomicLong othersCost = new AtomicLong();
+  private final AtomicLong othersAppliedCost = new AtomicLong();
+  private long othersAppliedCostAtTick;
   private long sentBytes;
   private long ownAppliedCost;
   private long lastAppliedNanos;
   private boolean isPausing;
 
-  /// The last applied proposal, until Raft has heard of the other entries of its turn.
+  /// The last applied proposal of this turn.
   private @Nullable Proposal unmeasured;
-
-  private long measuredCost;
 
   LogAdmission(
       MemberConfig config, RaftLoop raftLoop, MemoryBudget memory, Fairness fairness, AppliedState state,
       Predicate<Proposal> hasMemory) {
     this.config = config;
     this.raftLoop = raftLoop;
-    this.backlog = raftLoop.backlog();
     this.memory = memory;
     this.state = state;
     this.contention = new Contention(config);
@@ -94,7 +90,7 @@ final class LogAdmission {
   /// @param isOpen whether proposals may be given to Raft now
   boolean enterOrQueue(Proposal proposal, boolean isOpen) {
     FairGate<Proposal> gate = gateOf(proposal);
-    proposal.write = contention.begin(proposal.client(), proposal.cost(), backlog.appliedCost());
+    proposal.write = contention.begin(proposal.client(), proposal.cost(), appliedCost());
     if (isOpen && mayEnter.test(proposal) && gate.tryEnter(proposal)) {
       return true;
     }
@@ -117,7 +113,7 @@ final class LogAdmission {
 
   /// Raft has taken the proposal.
   void sent(Proposal proposal) {
-    proposal.appliedCostWhenSent = backlog.appliedCost();
+    proposal.appliedCostWhenSent = appliedCost();
     proposal.ownAppliedCostWhenSent = ownAppliedCost;
     sentBytes += proposal.bytes();
   }
@@ -138,7 +134,7 @@ final class LogAdmission {
   /// The proposal has its outcome.
   void ended(Proposal proposal, long nowNanos) {
     if (proposal.write != null) {
-      proposal.write.end(backlog.appliedCost());
+      proposal.write.end(appliedCost());
     }
     CommitTime committed = proposal.committed;
     if (committed != null) {
@@ -162,21 +158,25 @@ final class LogAdmission {
 
   /// Call it in each turn, after [#ended].
   void measure() {
-    long appliedCost = backlog.appliedCost();
     Proposal last = unmeasured;
-    if (last != null && last.committed != null && appliedCost != measuredCost) {
+    if (last != null && last.committed != null) {
       long ownCost = ownAppliedCost - last.ownAppliedCostWhenSent;
-      long passedCost = Math.max(ownCost, appliedCost - last.appliedCostWhenSent);
+      long passedCost = appliedCost() - last.appliedCostWhenSent;
       long commitNanos = last.committed.atNanos() - last.proposedNanos;
       window.measure(new Sample(last.cost(), commitNanos, lastAppliedNanos - last.proposedNanos, passedCost, ownCost));
       unmeasured = null;
     }
-    measuredCost = appliedCost;
+  }
+
+  /// Of the writes of all members' clients. Raft's applied index is no measure for this: it can rise after the next
+  /// proposals have entered, which would then seem to have passed those entries.
+  private long appliedCost() {
+    return ownAppliedCost + othersAppliedCost.get();
   }
 
   /// An entry of another member's client is applied. Any thread.
   void appliedForOthers(int bytes) {
-    othersCost.addAndGet(ProposalCost.ENTRY + bytes);
+    othersAppliedCost.addAndGet(ProposalCost.ENTRY + bytes);
   }
 
   /// See [Contention#quietCost]. Any thread.
@@ -185,7 +185,9 @@ final class LogAdmission {
   }
 
   void tick(PeerView peers) {
-    contention.tick(othersCost.getAndSet(0));
+    long othersCost = othersAppliedCost.get() - othersAppliedCostAtTick;
+    othersAppliedCostAtTick += othersCost;
+    contention.tick(othersCost);
     for (PeerState peer : peers.peers()) {
       if (peer.link().isUp() && peer.status() != null) {
         contention.toldOf(peer.status().getQuietCost());

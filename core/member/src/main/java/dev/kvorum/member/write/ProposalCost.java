@@ -3,7 +3,6 @@ package dev.kvorum.member.write;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.apply.AppliedState;
 import dev.kvorum.member.config.MemberConfig;
-import dev.kvorum.member.consensus.WriteBacklog;
 import dev.kvorum.member.request.Resource;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
@@ -18,7 +17,8 @@ import java.util.List;
 /// @param ofLog for the entry and its bytes
 /// @param ofApply for the operations of a transaction, and the keys that it compares or deletes, or that a lease has
 record ProposalCost(long ofLog, long ofApply) {
-  static final int ENTRY = WriteBacklog.ENTRY_COST;
+  /// The work for an entry besides its bytes.
+  static final int ENTRY = 1024;
 
   private static final int OPERATION = 256;
   private static final int DELETED_KEY = 256;
