@@ -19,6 +19,9 @@ import java.util.function.Supplier;
 /// pre-votes, and campaign in the order of their priorities, and then of their IDs. A follower that is asked for its
 /// vote gives that candidate time to win, because a split vote would make all wait for Raft's own timeout. That timeout
 /// runs on after the follower's first turn. Owned by the raft loop.
+///
+/// A leader that has lost its quorum campaigns as soon as a voter connects again. Its log has the writes that clients
+/// still wait for, and another leader would overwrite them.
 final class FastElection {
   /// The delay between the campaigns of two followers. It exceeds the time to win, and the skew in detecting the loss.
   private static final int TURN_TICKS = 3;
@@ -33,6 +36,8 @@ final class FastElection {
   private Cancellable turn = () -> {};
   private boolean awaitsFirstTurn;
   private boolean anotherStands;
+  /// The last term in which this member has led.
+  private long ledTerm = -1;
 
   FastElection(RawNode node, MemberConfig config, Loop loop, PeerLinks links, Supplier<PeerView> peers, Stalls stalls) {
     this.node = node;
@@ -55,6 +60,23 @@ final class FastElection {
       node.forgetLeader();
     }
     return node.lead() != 0 || !awaitsFirstTurn;
+  }
+
+  /// Call it on each tick of Raft.
+  void ticked(long nowNanos) {
+    if (node.isLeader()) {
+      ledTerm = node.term();
+    } else if (ledTerm == node.term() && node.lead() == 0 && options.preVote() && hasVoterReturned(nowNanos)) {
+      node.campaign();
+    }
+  }
+
+  /// A new link can lose its first messages, so it counts for some ticks.
+  private boolean hasVoterReturned(long nowNanos) {
+    return node.confState().voters().stream()
+        .filter(id -> id != node.id())
+        .mapToLong(links::activeSinceNanos)
+        .anyMatch(since -> since != PeerLinks.INACTIVE && nowNanos - since < TURN_TICKS * options.tickNanos());
   }
 
   private boolean isVoter() {

@@ -526,6 +526,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     stalls.tick();
     if (!isHeld.getAsBoolean() && (node.isLeader() || (!stalls.isSyncing() && fastElection.allowsTick()))) {
       node.tick(stalls.graceTicks());
+      fastElection.ticked(world.clock().nanos());
     }
   }
 

@@ -3,7 +3,13 @@ package dev.kvorum.sim.cluster;
 import static dev.kvorum.sim.cluster.Stage.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.api.Encoded;
+import dev.kvorum.env.Bytes;
 import dev.kvorum.member.placement.Reason;
+import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Reply;
+import dev.kvorum.state.request.Request;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +53,24 @@ class FastElectionTest {
     leader(stage.cluster).kill();
 
     assertThat(stage.within(SECOND / 2, () -> stage.cluster.nodes().stream().anyMatch(Stage::leads))).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  void theWritesOfALeaderSucceedWhenItsFollowersHaveRestarted(long seed) {
+    Stage stage = led(seed, 3);
+    Node leader = leader(stage.cluster);
+    List<Node> others = stage.cluster.nodes().stream().filter(node -> node != leader).toList();
+    List<String> results = new ArrayList<>();
+    others.forEach(Node::kill);
+    Reply<Encoded> reply = Reply.of(_ -> results.add("OK"), why -> results.add(why.text()));
+    HealingStage.memberOf(leader).kv().put(Request.Put.of(Bytes.utf8("k"), Bytes.EMPTY), Caller.LOCAL, reply);
+    stage.pass(3 * SECOND);
+
+    others.forEach(Node::start);
+
+    stage.within(5 * SECOND, () -> !results.isEmpty());
+    assertThat(results).containsExactly("OK");
   }
 
   @ParameterizedTest
