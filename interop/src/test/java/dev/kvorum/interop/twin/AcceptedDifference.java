@@ -46,15 +46,6 @@ enum AcceptedDifference {
           && scenario.fault() == Fault.STOP
           && finding.detail().matches("(?s)UNAVAILABLE etcdserver: server stopped, on etcd \\[INTERNAL .*]");
     }
-  },
-  CUT_LEADER_RENEWS_NO_LEASE("The next leader would not know of that renewal.") {
-    @Override
-    boolean covers(Scenario scenario, Finding finding) {
-      return renews(finding)
-          && finding.harm() == Harm.ERROR
-          && scenario.fault() == Fault.CUT
-          && finding.detail().matches("[^,]*etcdserver: no leader, on etcd .*");
-    }
   };
 
   final String reason;

@@ -91,15 +91,6 @@ class AcceptedDifferenceTest {
   }
 
   @Test
-  void aRenewalMayFailForLackOfALeaderOnlyAfterACutAndIfTheLeaseLasts() {
-    Activity lease = new Activity(Library.JETCD, 1, Kind.LEASE);
-    String detail = "UNAVAILABLE etcdserver: no leader, on etcd []";
-    assertThat(AcceptedDifference.of(firstWith(Fault.CUT), new Finding(lease, Harm.ERROR, detail))).isPresent();
-    assertThat(AcceptedDifference.of(firstWith(Fault.CUT), new Finding(lease, Harm.LOST, detail))).isEmpty();
-    assertThat(AcceptedDifference.of(firstWith(Fault.STOP), new Finding(lease, Harm.ERROR, detail))).isEmpty();
-  }
-
-  @Test
   void noRowAcceptsALostWatchOrFewerServedPuts() {
     for (int number = 0; number < 4 * Scenarios.PAIRS; number++) {
       Scenario scenario = Scenarios.draw(1, number);

@@ -84,6 +84,8 @@ public final class LeaseKeeper {
   private long leadership;
   /// The expired leases whose revocations have no outcome yet.
   private final Map<Long, Lifetime> revoking = new TreeMap<>();
+  /// No other member was elected before this time, at which the last successful confirmation began.
+  private @Nullable Long confirmedNanos;
   private boolean retired;
 
   public LeaseKeeper(
@@ -242,10 +244,12 @@ public final class LeaseKeeper {
   /// Runs `then` if this member leads still, after a round to the others in which it would hear of its end, and with all
   /// applied that was committed when it was asked.
   private void confirm(Caller caller, Runnable then, Consumer<EtcdException> refuse) {
+    long begunNanos = world.clock().nanos();
     readIndex.awaitForLeases(
         caller,
         () -> {
           if (expiry.isPrimary()) {
+            confirmedNanos = begunNanos;
             renewable();
             then.run();
           } else {
@@ -306,6 +310,27 @@ public final class LeaseKeeper {
   /// @param ttlSeconds for each lease its TTL, 0 if it is gone, or [#EXPIRED]
   void renew(List<Long> ids, Reply<List<Long>> ttlSeconds) {
     whenPrimary(Caller.member(homeFor(ids.size())), () -> renewNow(ids, ttlSeconds), ttlSeconds::refuse);
+  }
+
+  /// Renews leases without a confirmation, if the request came less than an election timeout after the last one. The
+  /// others elect no leader in that time. Even if they did, it would add an election timeout to each TTL.
+  ///
+  /// @return as for [#renew], or null if the request must wait for its confirmation
+  @Nullable List<Long> renewUnconfirmed(List<Long> ids, long arrivedNanos) {
+    long electionNanos = config.raft().electionNanos();
+    if (confirmedNanos == null
+        || arrivedNanos - confirmedNanos >= electionNanos
+        || world.clock().nanos() - arrivedNanos >= electionNanos) {
+      return null;
+    }
+    List<Long> ttlSeconds = new ArrayList<>(ids.size());
+    for (long id : ids) {
+      if (!(expiry.renew(id, now()) instanceof Renewal.Renewed renewed)) {
+        return null;
+      }
+      ttlSeconds.add(renewed.ttlSeconds());
+    }
+    return ttlSeconds;
   }
 
   private void renewNow(List<Long> ids, Reply<List<Long>> reply) {

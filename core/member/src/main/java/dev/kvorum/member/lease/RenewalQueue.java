@@ -27,17 +27,13 @@ import java.util.function.Supplier;
 /// arrived. A renewal that fails is sent again until the request timeout. When the leader changes, the batches in
 /// flight are sent again at once: the old leader may never answer, and the whole stream waits behind them.
 ///
-/// A leader that is cut off cannot confirm a renewal, which etcd's would answer at once. It refuses that renewal after
-/// half of the TTL, so that the client can renew at another member within the whole TTL that the next leader gives. An
-/// earlier refusal would cost leases after a short cut, because some clients give a lease up soon after an error.
+/// If this member leads and the confirmation is overdue, it may have lost its quorum. It then answers the renewals that
+/// [LeaseKeeper#renewUnconfirmed] allows, because etcd's leader answers those, and clients count on that.
 final class RenewalQueue {
   static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /// Bounds the renewals that stay in memory after their streams have closed.
   private static final int SENT_MAX = 2 * RenewalBatch.LEASES_MAX;
-
-  /// A former leader waits at least so many election timeouts for a successor, which allows for a split vote.
-  private static final int LEADER_WAIT_ELECTIONS_MIN = 3;
 
   /// How batches reach the leader.
   private enum Route {
@@ -57,16 +53,11 @@ final class RenewalQueue {
     }
   }
 
-  /// @param leaderDeadlineNanos replaces `deadlineNanos` while there is no leader, and is not later
-  private record Renewal(long id, Caller caller, Reply<Long> ttlSeconds, long deadlineNanos, long leaderDeadlineNanos) {
-    boolean isLate(long nowNanos, boolean hasLeader) {
-      return nowNanos - (hasLeader ? deadlineNanos : leaderDeadlineNanos) >= 0;
-    }
-  }
+  private record Renewal(long id, Caller caller, Reply<Long> ttlSeconds, long deadlineNanos) {}
 
   private final Clock clock;
   private final long timeoutNanos;
-  private final long leaderWaitMinNanos;
+  private final long overdueNanos;
   private final ApplyLoop applyLoop;
   private final RaftLoop raftLoop;
   private final PeerLinks links;
@@ -90,7 +81,7 @@ final class RenewalQueue {
       Supplier<PeerView> peers, LeaseKeeper keeper) {
     this.clock = clock;
     this.timeoutNanos = config.requestTimeoutNanos();
-    this.leaderWaitMinNanos = LEADER_WAIT_ELECTIONS_MIN * config.raft().electionNanos();
+    this.overdueNanos = config.raft().electionNanos() / 4;
     this.applyLoop = applyLoop;
     this.raftLoop = raftLoop;
     this.links = links;
@@ -100,20 +91,12 @@ final class RenewalQueue {
 
   /// @param ttlSeconds takes 0 if the lease is gone
   void renew(long id, Caller caller, Reply<Long> ttlSeconds) {
-    waiting.add(startRenewal(id, caller, ttlSeconds));
+    waiting.add(new Renewal(id, caller, ttlSeconds, clock.nanos() + timeoutNanos));
     if (sent.isEmpty()) {
       send();
     } else {
       sendSoon();
     }
-  }
-
-  private Renewal startRenewal(long id, Caller caller, Reply<Long> ttlSeconds) {
-    long ttlNanos = TimeUnit.SECONDS.toNanos(keeper.expiry().ttlSecondsAtLeader(id));
-    long leaderWaitNanos =
-        ttlNanos == 0 ? timeoutNanos : Math.min(timeoutNanos, Math.max(leaderWaitMinNanos, ttlNanos / 2));
-    long nowNanos = clock.nanos();
-    return new Renewal(id, caller, ttlSeconds, nowNanos + timeoutNanos, nowNanos + leaderWaitNanos);
   }
 
   /// Sends after the tasks that the loop has queued, so that the renewals among them share a batch.
@@ -180,8 +163,11 @@ final class RenewalQueue {
     putFirst(failed);
     failed.clear();
     long nowNanos = clock.nanos();
-    List<Renewal> late = waiting.stream().filter(renewal -> renewal.isLate(nowNanos, leader != 0)).toList();
-    waiting.removeIf(renewal -> renewal.isLate(nowNanos, leader != 0) || renewal.caller().hasEnded());
+    if (route == Route.LOCAL && applyLoop.appliedIndex() >= raftLoop.status().committed()) { // no revocation waits
+      sent.stream().filter(batch -> nowNanos - batch.sentNanos >= overdueNanos).toList().forEach(Batch::endUnconfirmed);
+    }
+    List<Renewal> late = waiting.stream().filter(renewal -> nowNanos - renewal.deadlineNanos() >= 0).toList();
+    waiting.removeIf(renewal -> nowNanos - renewal.deadlineNanos() >= 0 || renewal.caller().hasEnded());
     EtcdError why = leader == 0 ? EtcdError.NO_LEADER : EtcdError.TIMEOUT;
     late.forEach(renewal -> renewal.ttlSeconds().refuse(EtcdException.of(why)));
     send();
@@ -213,6 +199,13 @@ final class RenewalQueue {
       }
     }
 
+    void endUnconfirmed() {
+      List<Long> ttlSeconds = keeper.renewUnconfirmed(ids, sentNanos);
+      if (ttlSeconds != null) {
+        answered(ttlSeconds);
+      }
+    }
+
     private <A> Reply<A> reply(Function<A, List<Long>> ttlSeconds) {
       Executor home = keeper.homeFor(ids.size());
       Executor soonest =
@@ -237,7 +230,7 @@ final class RenewalQueue {
       for (int i = 0; i < renewals.size(); i++) {
         Renewal renewal = renewals.get(i);
         if (ttlSeconds.get(i) == LeaseKeeper.EXPIRED) { // the leader works, so the timeout starts again
-          failed.add(startRenewal(renewal.id(), renewal.caller(), renewal.ttlSeconds()));
+          failed.add(new Renewal(renewal.id(), renewal.caller(), renewal.ttlSeconds(), clock.nanos() + timeoutNanos));
         } else {
           renewal.ttlSeconds().validFrom(sentNanos);
           renewal.ttlSeconds().complete(ttlSeconds.get(i));

@@ -257,12 +257,6 @@ public final class LeaseExpiry {
     return entry == null || !primary ? null : (Long) (entry.expiryNanos - nowNanos);
   }
 
-  /// The TTL with which `id` was granted; 0 when it is unknown or this member does not lead.
-  public long ttlSecondsAtLeader(long id) {
-    Entry entry = primary ? entries.get(id) : null;
-    return entry == null ? 0 : entry.ttlSeconds;
-  }
-
   /// Every lease, the one to end first leading; where clocks stand still, by id.
   public List<Long> idsByExpiry() {
     Entry[] all = all();

@@ -11,11 +11,15 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /// Checks that a renewal is answered only after a follower has acknowledged a round of heartbeats that began after the
-/// renewal arrived.
+/// renewal arrived. If such a round is overdue, one that began within an election timeout before the renewal is enough.
 ///
 /// An earlier round harms a lease only if the leader is deposed during that round, which few runs show.
 /// A sole voter needs no acknowledgement, so the check pauses while any member has such a configuration.
 public final class ConfirmationJudge {
+  /// An election timeout, and a quarter of it. Both allow for the drift of the members' clocks.
+  private static final long EARLIER_ROUND_NANOS = 1_050_000_000L;
+  private static final long OVERDUE_NANOS = 235_000_000L;
+
   private final BiConsumer<String, String> found;
   private final LongSupplier nowNanos;
   private final Map<Round, Long> beganNanos = new HashMap<>();
@@ -55,7 +59,9 @@ public final class ConfirmationJudge {
 
   /// A member sends the response to a renewal now.
   public void answered(long lease, long arrivedNanos) {
-    if (withSoleVoter.isEmpty() && Math.max(soleVoterEndedNanos, acknowledgedRoundNanos) < arrivedNanos) {
+    boolean isOverdue = nowNanos.getAsLong() - arrivedNanos >= OVERDUE_NANOS;
+    long earliestNanos = isOverdue ? arrivedNanos - EARLIER_ROUND_NANOS : arrivedNanos;
+    if (withSoleVoter.isEmpty() && Math.max(soleVoterEndedNanos, acknowledgedRoundNanos) < earliestNanos) {
       found.accept(
           "renewals are confirmed",
           "the renewal of lease %d arrived at %.3f, and the newest acknowledged round began at %.3f"

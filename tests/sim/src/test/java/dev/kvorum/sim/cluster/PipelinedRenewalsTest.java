@@ -39,6 +39,7 @@ class PipelinedRenewalsTest {
     for (long id = 1; id <= LEASES; id++) {
       stage.ask(cluster.nodes().getFirst(), new Request.LeaseGrant(60, id));
     }
+    stage.pass(SECOND); // until the members have told each other that they take renewals in batches
     leader = Objects.requireNonNull(cluster.leader());
     follower = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
     cluster.network().weather(FAR);
@@ -86,20 +87,18 @@ class PipelinedRenewalsTest {
   }
 
   @Test
-  void aLeaderThatIsCutOffRefusesARenewalWhileAnotherMemberCanStillRenewTheLease() {
-    stage.ask(leader, new Request.LeaseGrant(5, 9));
-    List<Long> others = cluster.nodes().stream().filter(node -> node != leader).map(Node::id).toList();
-    cluster.network().partition(List.of(leader.id()), others);
-    KeepAliveStream shortLease = streamTo(leader);
-    KeepAliveStream longLease = streamTo(leader);
-    shortLease.renew(9);
-    longLease.renew(1);
+  void aLeaderThatIsCutOffRenewsOnlyWhileNoOtherCanHaveBeenElected() {
+    cluster.isolate(leader);
+    KeepAliveStream stream = streamTo(leader);
+    stream.renew(1);
+    awaitResponses(1, SECOND / 2);
+    assertThat(responses).map(Response::ttlSeconds).containsExactly(60L);
 
-    assertThat(stage.within(4 * SECOND, () -> shortLease.refusal() != null)).isTrue();
-    streamTo(follower).renew(9);
-    awaitResponses(1, 2 * SECOND);
-    assertThat(responses).map(Response::ttlSeconds).containsExactly(5L);
-    assertThat(longLease.refusal()).as("a long lease can wait for the request timeout").isNull();
+    stage.pass(SECOND * 3 / 4);
+    stream.renew(1);
+    stage.pass(5 * SECOND);
+    assertThat(responses).hasSize(1);
+    assertThat(stream.refusal()).as("after an error, some clients give their lease up").isNull();
   }
 
   @Test
@@ -107,6 +106,7 @@ class PipelinedRenewalsTest {
     stage.ask(leader, new Request.LeaseGrant(12, 9));
     stage.pass(8 * SECOND);
     cluster.isolate(leader);
+    stage.pass(SECOND);
     KeepAliveStream stream = streamTo(leader);
     stream.renew(9);
     stage.pass(4 * SECOND);
@@ -143,7 +143,7 @@ class PipelinedRenewalsTest {
     stage.pass(SECOND / 5);
     acknowledged.set(false);
     KeepAliveStream stream = streamTo(leader);
-    stream.renew(1);
+    stream.renew(8); // an unknown lease is never answered without a confirmation
     assertThat(stage.within(SECOND, acknowledged::get)).isTrue();
     Objects.requireNonNull(leader.host()).starve("raft", 5 * SECOND);
     stage.pass(SECOND / 10);
@@ -156,7 +156,7 @@ class PipelinedRenewalsTest {
     cluster.network().heal();
 
     awaitResponses(2, 10 * SECOND);
-    assertThat(responses).map(Response::ttlSeconds).containsExactly(55L, 30L); // the first is 5 s late
+    assertThat(responses).map(Response::ttlSeconds).containsExactly(0L, 30L);
   }
 
   @Test
