@@ -21,19 +21,26 @@ public enum SendAway {
     return switch (this) {
       case NONE -> null;
       case ALL -> ResumingClient.EXACT;
-      case KNOWN -> method.isWatch() || method.isRenewal() ? recognize(headers) : null; // none resumes `Observe`
+      // No client resumes `Observe`.
+      case KNOWN -> (method.isWatch() || method.isRenewal()) && concerns(headers) ? recognize(headers) : null;
     };
   }
 
   /// Whether some streams of this client can be ended.
   boolean concerns(RequestHeaders headers) {
-    return this == ALL || this == KNOWN && recognize(headers) != null;
+    return this == ALL || this == KNOWN && recognize(headers) != null && !mayMissTheEnd(headers);
+  }
+
+  /// Go's reverse proxy passes the end of a stream on only when the client sends its next message, so an ended watch
+  /// would be silent for good. That proxy adds this header, and cannot be told from others that do.
+  private static boolean mayMissTheEnd(RequestHeaders headers) {
+    return headers.metadata("x-forwarded-for") != null;
   }
 
   /// The client's library, if its headers leave no doubt. The agent of a gRPC library alone says nothing: jetcd and
   /// IBM's etcd-java both send that of grpc-java, and only jetcd resumes without losing events.
   ///
-  /// HTTP/2 proxies pass these headers on, and the end of the stream back. The JSON gateway has no such headers.
+  /// HTTP/2 proxies pass these headers on. The JSON gateway has no such headers.
   public static @Nullable ResumingClient recognize(RequestHeaders headers) {
     String promise = headers.metadata(RESUMES_HEADER);
     if (promise != null) {

@@ -48,5 +48,8 @@ class SendAwayTest {
     assertThat(SendAway.KNOWN.clientOf(RENEWALS, headers::get)).isEqualTo(expected);
     assertThat(SendAway.NONE.clientOf(WATCH, headers::get)).isNull();
     assertThat(SendAway.ALL.clientOf(WATCH, headers::get)).isEqualTo(ResumingClient.EXACT);
+
+    headers.put("x-forwarded-for", "10.0.0.1");
+    assertThat(SendAway.KNOWN.clientOf(WATCH, headers::get)).as("behind a proxy that may hide the end").isNull();
   }
 }
