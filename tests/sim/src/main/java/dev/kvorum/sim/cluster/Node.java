@@ -2,22 +2,13 @@ package dev.kvorum.sim.cluster;
 
 import dev.kvorum.api.healingpb.Lineage;
 import dev.kvorum.backup.ship.BackupStatus;
-import dev.kvorum.backup.ship.BackupTarget;
 import dev.kvorum.backup.ship.ContinuousBackup;
-import dev.kvorum.backup.start.AutoRestore;
-import dev.kvorum.backup.start.StoreReader;
-import dev.kvorum.healing.Healing;
 import dev.kvorum.healing.join.StartState;
-import dev.kvorum.healing.start.StartMachine;
 import dev.kvorum.healing.succession.CommandService;
 import dev.kvorum.healing.succession.Succession;
-import dev.kvorum.member.Extension;
 import dev.kvorum.member.Member;
-import dev.kvorum.member.bootstrap.BackupAccess;
 import dev.kvorum.member.bootstrap.DamagedDataException;
 import dev.kvorum.member.bootstrap.Origin;
-import dev.kvorum.member.bootstrap.RestoreSource;
-import dev.kvorum.member.bootstrap.Startup;
 import dev.kvorum.member.config.ClusterOptions;
 import dev.kvorum.member.config.HealingOptions;
 import dev.kvorum.member.config.MemberConfig;
@@ -47,14 +38,12 @@ import dev.kvorum.state.membership.MembershipView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A machine: one disk, one clock, and now and then a process with a member in it.
@@ -311,28 +300,10 @@ public final class Node {
       MemberContext context =
           new MemberContext(
               process.world(clock, view), new MemoryBudget(MEMORY_BYTES), net, observer, meters, observer);
-      BackupTarget target = cluster.backupOf(this);
-      if (target != null) {
-        context.memory().planBackup();
-      }
-      RestoreSource source =
-          target != null && cluster.restoresAutomatically() && !isReadReplica()
-              ? new AutoRestore(context.world(), config, target, Runnable::run)
-              : null;
-      // In a cluster without self-healing, no successor can appear.
-      boolean mayMeetSuccessor = config.healing().autoJoin() || cluster.scenario().selfHeals();
-      Succession commands = mayMeetSuccessor ? newSuccession(context, net, target) : null;
-      succession = commands;
-      Startup startup = startup(commands, net, source);
-      Extension.Factory extensions =
-          (local, actions) ->
-              Stream.<@Nullable Extension>of(
-                      commands == null ? new Healing(local, actions) : new Healing(local, actions, commands.status()),
-                      commands == null ? null : commands.extension(local, actions),
-                      target == null ? null : new ContinuousBackup(local, target))
-                  .filter(Objects::nonNull)
-                  .toList();
-      Member started = Member.start(context, config, startup, extensions);
+      state = StartState.OPENING;
+      MemberParts parts = new MemberParts(cluster, this, context, net, observer);
+      succession = parts.succession();
+      Member started = parts.start(this::origin);
       cluster.scenario().noise().setQuota(started);
       member = started;
       id = started.memberId();
@@ -348,35 +319,6 @@ public final class Node {
       }
       process.kill("cannot start: " + e);
     }
-  }
-
-  private Startup startup(@Nullable Succession commands, SimLinks net, @Nullable RestoreSource source) {
-    Startup plain = Startup.of(this::origin);
-    if (commands == null) {
-      return plain;
-    }
-    return config.healing().autoJoin() ? StartMachine.through(net.startup(), source, commands) : commands.guard(plain);
-  }
-
-  private Succession newSuccession(MemberContext context, SimLinks net, @Nullable BackupTarget target) {
-    BackupAccess backup =
-        target == null ? null : new StoreReader(context.world().disk(), config, target, Runnable::run);
-    Succession.Listener listener =
-        new Succession.Listener() {
-          @Override
-          public void entered(StartState next) {
-            StartState before = state;
-            state = next;
-            cluster.entered(Node.this, before, next);
-          }
-
-          @Override
-          public void leaderless(@Nullable CommandService commands) {
-            acceptsOperator = commands != null;
-          }
-        };
-    state = StartState.OPENING;
-    return new Succession(context, config, net.startup(), backup, listener);
   }
 
   /// The last state of the last process.
@@ -425,11 +367,23 @@ public final class Node {
     }
   }
 
-  private final class Observer implements Lifecycle, RaftTap {
+  private final class Observer implements Lifecycle, RaftTap, Succession.Listener {
     private final SimHost process;
 
     Observer(SimHost process) {
       this.process = process;
+    }
+
+    @Override
+    public void entered(StartState next) {
+      StartState before = state;
+      state = next;
+      cluster.entered(Node.this, before, next);
+    }
+
+    @Override
+    public void leaderless(@Nullable CommandService commands) {
+      acceptsOperator = commands != null;
     }
 
     @Override
