@@ -21,7 +21,9 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// `doctor`: asks each endpoint for its report, or else examines the cluster through etcd's API.
@@ -111,19 +113,20 @@ final class DoctorCommand {
   /// A login with a password needs a leader. Without one, only `/metrics` tells why no call is answered.
   private static DoctorReport withoutReport(Session cluster, EndpointAnswers refusals)
       throws ToolException, IOException, InterruptedException {
-    if (!refusals.waiting().isEmpty() && refusals.up().isEmpty()) {
-      List<HttpPage> pages = EtcdExamination.metricsPages(cluster, refusals.waiting());
-      return DoctorReport.ofWaiting(refusals, pages.stream().map(HttpPage::body).toList());
-    }
-    List<String> leaderless = new ArrayList<>();
-    if (refusals.down().equals(refusals.failed())) {
+    Map<String, String> metrics = new LinkedHashMap<>();
+    if (refusals.up().isEmpty()) {
       Iterator<HttpPage> pages = EtcdExamination.metricsPages(cluster, refusals.failed().keySet()).iterator();
-      for (String endpoint : refusals.failed().keySet()) {
-        if (pages.next().body().contains("\netcd_server_has_leader 0\n")) {
-          leaderless.add(endpoint);
-        }
-      }
+      refusals.failed().keySet().forEach(endpoint -> metrics.put(endpoint, pages.next().body()));
     }
+    DoctorReport waiting = DoctorReport.ofWaiting(refusals, metrics);
+    if (waiting != null) {
+      return waiting;
+    }
+    List<String> leaderless =
+        metrics.entrySet().stream()
+            .filter(page -> page.getValue().contains("\netcd_server_has_leader 0\n"))
+            .map(Map.Entry::getKey)
+            .toList();
     return leaderless.isEmpty()
         ? new EtcdExamination(cluster, refusals).run(ClusterFacts.UNKNOWN)
         : DoctorReport.withoutLogin(leaderless, refusals);

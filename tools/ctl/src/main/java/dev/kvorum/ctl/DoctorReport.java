@@ -10,11 +10,13 @@ import dev.kvorum.api.doctor.Step;
 import dev.kvorum.cli.ToolException;
 import dev.kvorum.client.rpc.CallException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// What `doctor` has learned about a cluster.
 ///
@@ -96,29 +98,39 @@ record DoctorReport(
     return only(finding, leaderless, refusals, "Without a leader, it needs a client certificate or --auth-jwt-token.");
   }
 
-  /// A report without members. Only a member with data and `--cluster-commands` answers while it waits.
+  /// A report without members. Only a member with data and `--cluster-commands` answers while it waits. A login with a
+  /// password gets no answer there, so then only the member's state shows that it waits.
   ///
-  /// @param metricsPages of the waiting members, in their order
-  static DoctorReport ofWaiting(EndpointAnswers refusals, List<String> metricsPages) {
-    List<String> waiting = new ArrayList<>();
-    for (String endpoint : refusals.waiting()) {
-      Matcher state = START_STATE.matcher(metricsPages.get(waiting.size()));
-      waiting.add(state.find() ? endpoint + " (state " + state.group(1) + ")" : endpoint);
+  /// @param metricsPages by endpoint
+  /// @return null if none of these members waits
+  static @Nullable DoctorReport ofWaiting(EndpointAnswers refusals, Map<String, String> metricsPages) {
+    Map<String, String> waiting = new LinkedHashMap<>();
+    metricsPages.forEach(
+        (endpoint, page) -> {
+          Matcher match = START_STATE.matcher(page);
+          String state = match.find() ? match.group(1) : "";
+          if (refusals.waiting().contains(endpoint) || !(state.isEmpty() || state.equals("running"))) {
+            waiting.put(endpoint, state.isEmpty() ? endpoint : endpoint + " (state " + state + ")");
+          }
+        });
+    if (waiting.isEmpty()) {
+      return null;
     }
     Finding finding =
         new Finding(
             Problem.NO_QUORUM, true, 0,
-            "No leader has been found since the start at " + String.join(", ", waiting)
+            "No leader has been found since the start at " + String.join(", ", waiting.values())
                 + ". All reads and writes fail there.",
             UNFINISHED + " Otherwise start the stopped members on their data, or repair the network. If no majority of"
                 + " the voters can be started, keep all data directories, and add --yes to carry out the plan that the"
                 + " command prints.",
             new Step(Step.AS_LISTED, String.join(",", refusals.failed().keySet()), "cluster recover"));
-    return only(finding, refusals.waiting(), refusals, "A member tells nothing before it has had a leader.");
+    return only(finding, waiting.keySet(), refusals, "A member tells nothing before it has had a leader.");
   }
 
   /// @param explained the endpoints that `finding` is about
-  private static DoctorReport only(Finding finding, List<String> explained, EndpointAnswers refusals, String why) {
+  private static DoctorReport only(
+      Finding finding, Collection<String> explained, EndpointAnswers refusals, String why) {
     Map<String, CallException> others = new LinkedHashMap<>(refusals.failed());
     explained.forEach(others::remove);
     return new DoctorReport(

@@ -57,13 +57,27 @@ class DoctorReportTest {
     failed.put("a:1", new CallException(GrpcCode.DEADLINE_EXCEEDED, "connection refused", false));
     failed.put("b:1", new CallException(GrpcCode.UNAVAILABLE, EtcdError.NO_LEADER.message(), false));
     String metrics = "kvorum_start_state{state=\"opening\"} 0\nkvorum_start_state{state=\"pledged\"} 1\n";
-    DoctorReport waiting = DoctorReport.ofWaiting(new EndpointAnswers(Map.of(), failed), List.of(metrics));
+    DoctorReport waiting =
+        Objects.requireNonNull(DoctorReport.ofWaiting(new EndpointAnswers(Map.of(), failed), Map.of("b:1", metrics)));
     assertThat(waiting.findings().getFirst().message()).contains("(state pledged)");
 
     assertThat(waiting.findings()).map(Finding::code).containsExactly("no-quorum");
     assertThat(waiting.findings().getFirst().command(Step::line))
         .isEqualTo("ETCDCTL_ENDPOINTS=a:1,b:1 etcdctl cluster recover");
     assertThat(waiting.endpointFindings()).singleElement().matches(finding -> finding.message().contains("a:1"));
+  }
+
+  @Test
+  void aLoginThatTimesOutAtAPledgedMemberLeadsToItsFounder() {
+    EndpointAnswers refusals =
+        new EndpointAnswers(Map.of(), Map.of("b:1", new CallException(GrpcCode.DEADLINE_EXCEEDED, "timed out", false)));
+    String metrics = "kvorum_start_state{state=\"%s\"} 1\n";
+
+    DoctorReport pledged = DoctorReport.ofWaiting(refusals, Map.of("b:1", metrics.formatted("pledged")));
+    assertThat(Objects.requireNonNull(pledged).findings())
+        .singleElement()
+        .matches(finding -> finding.message().contains("(state pledged)") && finding.advice().contains("its founder"));
+    assertThat(DoctorReport.ofWaiting(refusals, Map.of("b:1", metrics.formatted("running")))).isNull();
   }
 
   @Test
