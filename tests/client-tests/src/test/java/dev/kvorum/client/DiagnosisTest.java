@@ -281,6 +281,29 @@ class DiagnosisTest {
     }
   }
 
+  @Test
+  void aStoreThatIsNoLongerMountedIsNotCreatedAgain(@TempDir Path directory) throws Exception {
+    Path volume = directory.resolve("volume");
+    try (Kvorum etcd = withFewTicks().flag("backup-url", "file://" + volume.resolve("store")).start()) {
+      etcd.client().keys().put("a", "1");
+      etcd.clock().advance(Duration.ofMinutes(1));
+
+      EmbeddedMember member = etcd.members().getFirst();
+      member.kill();
+      Files.move(volume, directory.resolve("elsewhere"));
+      Files.createDirectory(volume);
+      member.restart();
+      etcd.client().keys().put("a", "2");
+      etcd.clock().advance(Duration.ofMinutes(3));
+      assertThat(volume).isEmptyDirectory();
+      assertThat(codes(etcd.client())).containsExactly("no-recent-backup");
+
+      Files.move(directory.resolve("elsewhere/store"), volume.resolve("store"));
+      etcd.clock().advance(Duration.ofMinutes(2));
+      assertThat(backups(etcd).getSpansList()).map(BackupSpan::getLastRevision).containsExactly(3L);
+    }
+  }
+
   private static BackupsResponse backups(Kvorum etcd) throws Exception {
     return BackupsResponse.parseFrom(ask(etcd.client(), "Backups", BackupsRequest.getDefaultInstance()));
   }

@@ -14,6 +14,7 @@ import dev.kvorum.raft.Entry;
 import dev.kvorum.state.keys.Changes;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MembershipView;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +44,7 @@ public final class ContinuousBackup implements Extension {
   private final BackupStatus status;
   private final StoreLoop storeLoop;
   private final HistoryMarker marker;
+  private final StorePresence presence;
   private final LogShipper shipper;
   private final SnapshotSchedule snapshots;
   private final BackupListing listing;
@@ -72,10 +74,11 @@ public final class ContinuousBackup implements Extension {
     this.status = new BackupStatus(clock);
     this.storeLoop = new StoreLoop("backup-log", local, status);
     this.marker = new HistoryMarker(local);
+    this.presence = new StorePresence(local, target);
     this.snapshots = new SnapshotSchedule(local, target, status, () -> mustList = true);
     this.shipper = new LogShipper(local, target, status, marker, snapshots::writeFailed);
     this.listing = new BackupListing(local, target, status, marker);
-    this.storeCheck = new StoreCheck(local, target, status, storeLoop);
+    this.storeCheck = new StoreCheck(local, target, status, storeLoop, presence);
     this.buffer = emptyBuffer();
   }
 
@@ -109,9 +112,14 @@ public final class ContinuousBackup implements Extension {
   public void ready() {
     local.answer(PROGRESS, (query, reply) -> reply.complete(progressFor(query)));
     storeLoop.attempt(NOTE, marker::read, () -> {});
-    // A follower loads the store's library, and shows wrong credentials, before it has to take over.
-    storeLoop.attempt("list the store", () -> target.store().list(""), () -> {});
+    storeLoop.attempt("list the store", this::tryStore, () -> {});
     tick();
+  }
+
+  /// A follower loads the store's library, and shows wrong credentials, before it has to take over.
+  private void tryStore() throws IOException {
+    presence.check();
+    target.store().list("");
   }
 
   /// Names the history even before the store has answered, so that the next leader does not begin another one.
@@ -233,6 +241,7 @@ public final class ContinuousBackup implements Extension {
     long viewedAtNanos = clock.nanos();
     StoreLoop.Work work =
         () -> {
+          presence.check();
           Shipment shipment = shipper.ship(tails, log);
           status.succeeded(SHIP);
           return () -> local.whenSettled(() -> endRound(shipment, tails != null, viewedAtNanos));
@@ -310,7 +319,12 @@ public final class ContinuousBackup implements Extension {
     if (isLeader && !isFlushing && !local.isDamaged()) {
       isFlushing = true;
       BufferedLog log = buffer.view(clock.wallMillis());
-      storeLoop.attempt(FLUSH, () -> shipper.flush(log), this::endFlush);
+      StoreLoop.Action flush =
+          () -> {
+            presence.check();
+            shipper.flush(log);
+          };
+      storeLoop.attempt(FLUSH, flush, this::endFlush);
     }
   }
 

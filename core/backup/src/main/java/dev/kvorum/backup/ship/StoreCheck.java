@@ -16,16 +16,18 @@ final class StoreCheck {
   private final BackupTarget target;
   private final BackupStatus status;
   private final StoreLoop storeLoop;
+  private final StorePresence presence;
 
   private @Nullable BackupProgress reported;
   private long reportedAtNanos;
   private boolean isBusy;
 
-  StoreCheck(MemberView local, BackupTarget target, BackupStatus status, StoreLoop storeLoop) {
+  StoreCheck(MemberView local, BackupTarget target, BackupStatus status, StoreLoop storeLoop, StorePresence presence) {
     this.local = local;
     this.target = target;
     this.status = status;
     this.storeLoop = storeLoop;
+    this.presence = presence;
   }
 
   /// Checks each report one period later, because a network file system can show an old listing.
@@ -47,6 +49,7 @@ final class StoreCheck {
   private void find(BackupProgress shipped) throws IOException {
     boolean isFound = false;
     try {
+      presence.check();
       History history = new History(target.store(), target.keys(), local.clusterId(), shipped.getHistoryId());
       ObjectName tail = history.tail();
       isFound = tail != null && tail.index() >= shipped.getIndex();

@@ -41,7 +41,7 @@ public record FileStore(Disk disk, Path root) implements ObjectStore {
   public void requirePresent() throws IOException {
     Path parent = root.getParent();
     if (!disk.isDirectory(root) && (parent == null || !disk.isMountPoint(parent))) {
-      throw new IOException("the directory " + root + " does not exist. Mount it, or create it for a new cluster");
+      throw new IOException("the directory " + root + " does not exist. Mount it, or create it for a new backup");
     }
   }
 

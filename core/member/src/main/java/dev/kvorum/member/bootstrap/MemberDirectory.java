@@ -67,6 +67,11 @@ public record MemberDirectory(Disk disk, MemberConfig config) {
     return new NumberMarker(disk, config.memberDir(), "backup-history-");
   }
 
+  /// A hash of the `--backup-url` at which this member has last found a store.
+  public NumberMarker foundBackupUrl() {
+    return new NumberMarker(disk, config.memberDir(), "backup-url-");
+  }
+
   /// Exists if the previous start had `--force-new-cluster`. The number is a hash of the peer URLs of that start.
   public NumberMarker forceFlag() {
     return new NumberMarker(disk, config.memberDir(), "force-flag-");
