@@ -28,7 +28,7 @@ func TestAWrongRestoreIsUndoneFromTheDataThatWasSetAside(t *testing.T) {
 	c.mustHave(c.a, "key", "1")
 
 	kept := harness.Glob(t, filepath.Join(c.a[1].Dir, "set-aside", "*", "member", "snap", "db"))
-	c.carryOut("restore", "--snapshot="+kept[0], "--skip-hash-check")
+	mustContain(t, c.carryOut("restore", "--snapshot="+kept[0], "--skip-hash-check"), " at revision 3")
 
 	c.awaitRoles(c.a, nil)
 	c.mustHave(c.a, "key", "2")
@@ -50,6 +50,8 @@ func TestARestoreThatChangesWhoMayLogInNeedsAFlag(t *testing.T) {
 	})
 
 	mustContain(t, c.carryOut("restore", open, "--accept-auth-change"), "Authentication is off afterwards", "alice, root")
+	c.login = nil
+	c.mustRefuse(c.a, "Add --user root", "restore", "--snapshot="+formerPassword)
 }
 
 func TestASurvivorThatHasMissedARestoreContinuesItsTimeline(t *testing.T) {

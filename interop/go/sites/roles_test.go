@@ -73,9 +73,7 @@ func TestARepeatedSwitchoverDoesNotSwitchBack(t *testing.T) {
 		}
 	}
 	repeat := func() {
-		if output := c.carryOut("switchover"); !strings.Contains(output, "has begun earlier") {
-			t.Fatal("the command has begun another switchover")
-		}
+		mustContain(t, c.carryOut("switchover"), "has begun earlier", "and not a second run")
 	}
 
 	interrupt()
