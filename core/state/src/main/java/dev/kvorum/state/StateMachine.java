@@ -175,6 +175,11 @@ public final class StateMachine implements AutoCloseable {
     return loaded.leases();
   }
 
+  /// The heap that the keys and the leases take.
+  public long keyBytes() {
+    return keys().heapBytes() + leases().heapBytes();
+  }
+
   public Alarms alarms() {
     return loaded.alarms();
   }

@@ -54,7 +54,7 @@ class StateInventoryTest {
     try (StateMachine machine = StateMachine.open(disk, file, StateOptions.defaults())) {
       assertThat(inventory.keys().revision()).isEqualTo(machine.keys().currentRevision());
       assertThat(inventory.keys().heapBytes())
-          .isCloseTo(machine.keys().heapBytes() + machine.leases().heapBytes(), Percentage.withPercentage(30));
+          .isCloseTo(machine.keyBytes(), Percentage.withPercentage(30));
     }
   }
 

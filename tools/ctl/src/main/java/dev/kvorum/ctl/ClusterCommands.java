@@ -98,7 +98,8 @@ final class ClusterCommands {
       command.number(Pb.ClusterCommand.SNAPSHOT_BYTES, snapshot.databaseBytes());
       command.bytes(Pb.ClusterCommand.SNAPSHOT_SHA256, snapshot.sha256().array());
     }
-    ClusterRun.run(call, command.toByteArray(), snapshot, hasNewOption(call) || call.truth("revoke-leases"));
+    boolean hasNewOption = call.flags().isGiven("bump-revision") || call.truth("revoke-leases");
+    ClusterRun.run(call, command.toByteArray(), snapshot, hasNewOption);
   }
 
   /// Adds the options that a restore and a recovery share.
@@ -122,11 +123,6 @@ final class ClusterCommands {
     return command;
   }
 
-  /// Kvorum 1.0 would ignore it without a word.
-  private static boolean hasNewOption(Invocation call) {
-    return call.flags().isGiven("bump-revision");
-  }
-
   private static long parseTime(String text) throws ArgumentsException {
     try {
       return Math.max(1, TimeText.parse(text));
@@ -139,7 +135,7 @@ final class ClusterCommands {
   static void recover(Invocation call) throws ToolException, IOException, InterruptedException {
     ProtoWriter command = withVoters(call, begin(Pb.ClusterCommand.Kind.RECOVER));
     withSuccessor(call, command, call.flags().isGiven("history"));
-    ClusterRun.run(call, command.toByteArray(), null, hasNewOption(call));
+    ClusterRun.run(call, command.toByteArray(), null, call.flags().isGiven("bump-revision"));
   }
 
   static void switchover(Invocation call) throws ToolException, IOException, InterruptedException {

@@ -49,7 +49,7 @@ final class ClusterRun {
     this.cluster = password == null ? given.another() : given.withoutLogin(); // a login needs a quorum
   }
 
-  /// @param hasNewOption whether the command has an option that Kvorum 1.0 does not know
+  /// @param hasNewOption whether the command has an option that Kvorum 1.0 would ignore without a word
   static void run(Invocation call, byte[] command, @Nullable SnapshotSource snapshot, boolean hasNewOption)
       throws ToolException, IOException, InterruptedException {
     ClusterRun run;

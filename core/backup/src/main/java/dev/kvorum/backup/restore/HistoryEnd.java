@@ -25,6 +25,11 @@ public record HistoryEnd(History history, ObjectName last, @Nullable ObjectName 
     return (long) history.id() << Integer.SIZE | Integer.toUnsignedLong((tail == null ? last : tail).id());
   }
 
+  /// Whether `endId` is the [#id] of an end that `history` has had.
+  public static boolean isEndOf(long endId, History history) {
+    return (int) (endId >> Integer.SIZE) == history.id();
+  }
+
   public long revision() {
     return last.end().revision();
   }

@@ -26,7 +26,7 @@ public record HistoryOrigin(HistoryEnd end, SegmentHeader header) {
 
   /// Whether `other` existed when this history began.
   public boolean isAfter(History other) {
-    return header.getLineage().getEarlierEndsList().stream().anyMatch(id -> (int) (id >> Integer.SIZE) == other.id());
+    return header.getLineage().getEarlierEndsList().stream().anyMatch(id -> HistoryEnd.isEndOf(id, other));
   }
 
   /// By the clock of the writer.

@@ -158,7 +158,7 @@ public final class Replay implements AutoCloseable {
       }
       position = new Position(record.index(), 0, machine().keys().currentRevision(), record.timeMillis());
       state.commitIfDue();
-      workspace.listener().keysTake(machine().keys().heapBytes() + machine().leases().heapBytes());
+      workspace.listener().keysTake(machine().keyBytes());
     }
     position = segment.name().end().at(position.timeMillis());
   }

@@ -57,8 +57,7 @@ final class OtherHistories {
   /// These members have then missed a restore or a recovery, and reach no member that could tell them.
   String replacing(History own, Lineage lineage, Owner owner) {
     for (History history : histories) {
-      boolean isEarlier =
-          lineage.getEarlierEndsList().stream().anyMatch(id -> (int) (id >> Integer.SIZE) == history.id());
+      boolean isEarlier = lineage.getEarlierEndsList().stream().anyMatch(id -> HistoryEnd.isEndOf(id, history));
       try {
         HistoryEnd end = isEarlier || history.clusterId() == own.clusterId() ? null : HistoryEnd.read(history);
         if (end != null && HistoryOrigin.read(end).hasTakenPlaceOf(own, owner)) {

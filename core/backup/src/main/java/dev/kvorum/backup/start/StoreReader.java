@@ -26,7 +26,6 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.state.ApplyOutcome;
 import dev.kvorum.state.StateInventory;
 import dev.kvorum.state.TooManyKeysException;
-import dev.kvorum.state.membership.MemberIds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -44,7 +43,7 @@ public record StoreReader(Disk disk, MemberConfig config, BackupTarget target, E
     implements BackupAccess {
   @Override
   public void describe(MemberSettings.Builder settings) {
-    settings.setBackupUrlHash(MemberIds.ofBootstrap(List.of(target.url()), "")).addAllBackupKeyIds(target.keys().ids());
+    settings.setBackupUrlHash(target.urlHash()).addAllBackupKeyIds(target.keys().ids());
   }
 
   @Override
@@ -56,12 +55,13 @@ public record StoreReader(Disk disk, MemberConfig config, BackupTarget target, E
   public Listing list(Progress progress) throws IOException {
     target.store().requirePresent();
     List<History> all = History.all(target.store(), target.keys());
+    long markedId = markedId();
     List<Timeline> timelines = new ArrayList<>();
     for (History history : all) {
       progress.report("listing the timeline " + history.name());
       HistoryEnd end = HistoryEnd.read(history);
       if (end != null) {
-        timelines.add(timeline(HistoryOrigin.read(end), all));
+        timelines.add(timeline(HistoryOrigin.read(end), all, markedId));
       }
     }
     Stream<Long> reserved = new ReservedRevisions(target.store()).read().stream();
@@ -69,7 +69,7 @@ public record StoreReader(Disk disk, MemberConfig config, BackupTarget target, E
     return new Listing(timelines, highest);
   }
 
-  private Timeline timeline(HistoryOrigin origin, List<History> all) throws IOException {
+  private Timeline timeline(HistoryOrigin origin, List<History> all, long markedId) {
     HistoryEnd end = origin.end();
     SegmentHeader header = origin.header();
     long idleMillis = Math.max(header.getIdleMillis(), TimeUnit.NANOSECONDS.toMillis(target.options().idleNanos()));
@@ -77,7 +77,7 @@ public record StoreReader(Disk disk, MemberConfig config, BackupTarget target, E
         end.history().name(), end.history().clusterId(), end.id(), end.last().index(), end.revision(),
         origin.writtenAtMillis(), idleMillis, header.getOwner().getPeerUrlsList(),
         all.stream().filter(origin::isAfter).map(History::name).toList(), header.getLineage().getBeganEmpty(),
-        end.history().id() == markedId());
+        end.history().id() == markedId);
   }
 
   private long markedId() throws IOException {

@@ -28,6 +28,10 @@ public final class Obstacles {
     return Obstacle.newBuilder().setWhy(why).setNext(next).build();
   }
 
+  public static String describe(Obstacle obstacle) {
+    return obstacle.getWhy() + "; " + obstacle.getNext();
+  }
+
   public static Obstacle temporary(String why) {
     return of(why, RETRY);
   }

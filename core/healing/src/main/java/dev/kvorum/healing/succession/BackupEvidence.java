@@ -14,5 +14,10 @@ record BackupEvidence(
     BackupAccess.@Nullable Point point, BackupAccess.Listing listing, List<String> grown, long nowMillis,
     long leaderlessSinceMillis) {
   /// For a plan that reads no store.
-  static final BackupEvidence NONE = new BackupEvidence(null, new BackupAccess.Listing(List.of(), 0), List.of(), 0, 0);
+  static final BackupEvidence NONE = of(new BackupAccess.Listing(List.of(), 0));
+
+  /// Before the store has been watched.
+  static BackupEvidence of(BackupAccess.Listing listing) {
+    return new BackupEvidence(null, listing, List.of(), 0, 0);
+  }
 }

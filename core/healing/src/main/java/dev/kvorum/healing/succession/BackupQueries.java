@@ -37,6 +37,9 @@ final class BackupQueries {
   /// When each end of a timeline was first seen, so that a repeated command need not watch it again.
   private final Map<Long, Long> seenNanos = new HashMap<>();
 
+  /// @param grown the names of the timelines that must be silent, and have grown
+  private record Watched(Listing listing, List<String> grown) {}
+
   BackupQueries(World world, MemberConfig config, StartupLinks links, BackupAccess store) {
     this.world = world;
     this.links = links;
@@ -49,34 +52,28 @@ final class BackupQueries {
       throws IOException {
     long leaderlessSinceMillis =
         world.clock().wallMillis() - TimeUnit.NANOSECONDS.toMillis(leaderlessNanos - watchNanos());
-    List<Long> clusterIds = Lineages.clusterIds(survey.lineage());
-    BackupEvidence evidence;
-    Optional<Point> point = Optional.empty();
     try {
-      evidence = watch(command, survey);
-      if (command.getKind() == Kind.RECOVER && command.getHistory().isEmpty()) {
-        point = read(progress -> Optional.ofNullable(store.end(command, clusterIds)));
-      }
+      Watched watched = watch(command, survey);
+      Optional<Point> point = findPoint(command, Lineages.clusterIds(survey.lineage()), caller);
+      return new BackupEvidence(
+          point.orElse(null), watched.listing(), watched.grown(), world.clock().wallMillis(), leaderlessSinceMillis);
     } catch (IOException e) {
-      boolean needsBackup = command.getKind() == Kind.RESTORE ? command.getSnapshotBytes() == 0 : hasHistory(command);
-      if (needsBackup) {
+      if (new PlanRules(command, survey).needsBackup()) {
         throw e;
       }
       throw PlanRules.notNow(
           "the backup may hold later writes, but cannot be read: " + FailureReason.sentence(e) + ". Repair that, or add"
               + " --ignore-backup");
     }
-    if (command.getKind() == Kind.RECOVER && hasHistory(command)) {
-      point = read(progress -> Optional.ofNullable(store.end(command, clusterIds)));
-    } else if (command.getKind() == Kind.RESTORE && command.getSnapshotBytes() == 0) {
-      point = Optional.of(read(progress -> store.find(command, clusterIds), work -> caller.hasEnded()));
-    }
-    return new BackupEvidence(
-        point.orElse(null), evidence.listing(), evidence.grown(), world.clock().wallMillis(), leaderlessSinceMillis);
   }
 
-  private static boolean hasHistory(ClusterCommand command) {
-    return !command.getHistory().isEmpty();
+  private Optional<Point> findPoint(ClusterCommand command, List<Long> clusterIds, Caller caller) throws IOException {
+    if (command.getKind() == Kind.RECOVER) {
+      return read(progress -> Optional.ofNullable(store.end(command, clusterIds)));
+    }
+    return command.getSnapshotBytes() > 0
+        ? Optional.empty()
+        : Optional.of(read(progress -> store.find(command, clusterIds), work -> caller.hasEnded()));
   }
 
   private long watchNanos() {
@@ -84,7 +81,7 @@ final class BackupQueries {
   }
 
   /// Lists the store until a timeline grows that must be silent, or all these have been silent for long enough.
-  private BackupEvidence watch(ClusterCommand command, ClusterSurvey survey) throws IOException {
+  private Watched watch(ClusterCommand command, ClusterSurvey survey) throws IOException {
     Listing first = read(store::list);
     Set<Long> firstEnds = first.timelines().stream().map(Timeline::endId).collect(Collectors.toSet());
     seenNanos.keySet().retainAll(firstEnds);
@@ -92,8 +89,7 @@ final class BackupQueries {
       long nowNanos = world.clock().nanos();
       long nowMillis = world.clock().wallMillis();
       listing.timelines().forEach(timeline -> seenNanos.putIfAbsent(timeline.endId(), nowNanos));
-      BackupEvidence listed = new BackupEvidence(null, listing, List.of(), nowMillis, nowMillis);
-      List<Timeline> watched = new TimelineRules(command, survey, listed).mustBeSilent();
+      List<Timeline> watched = new TimelineRules(command, survey, BackupEvidence.of(listing)).mustBeSilent();
       List<String> grown =
           watched.stream().filter(timeline -> !firstEnds.contains(timeline.endId())).map(Timeline::name).toList();
       long leftNanos =
@@ -102,7 +98,7 @@ final class BackupQueries {
               .mapToLong(timeline -> seenNanos.getOrDefault(timeline.endId(), nowNanos) + watchNanos() - nowNanos)
               .reduce(0, Math::max);
       if (!grown.isEmpty() || leftNanos == 0) {
-        return new BackupEvidence(null, listing, grown, nowMillis, nowMillis);
+        return new Watched(listing, grown);
       }
       links.pause(Math.min(leftNanos, watchNanos() / 3));
     }

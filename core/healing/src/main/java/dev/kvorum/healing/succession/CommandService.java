@@ -145,9 +145,7 @@ public final class CommandService {
       inventory = reading.result();
     } catch (IOException | EtcdException e) {
       data.discard();
-      String reason = e instanceof EtcdException no ? no.text() : FailureReason.sentence((IOException) e);
-      String advice = planned.plan().hasBackupEnd() ? ". With --ignore-backup, the best log is continued" : "";
-      throw PlanRules.refusal(config.name() + " cannot prepare the data: " + reason + advice);
+      throw PlanRules.refusal(PlanText.ofFailedPreparation(planned.plan(), config.name(), e));
     }
     return planner.complete(planned, inventory.orElse(null), request, caller, rights);
   }

@@ -97,7 +97,7 @@ sealed interface Data {
         addContent(facts, keys, machine.leases().count(), machine.alarms().get(AlarmType.NONE), members);
       }
       boolean staysOpen = phase != MemberState.Phase.PLEDGED;
-      long keyBytes = staysOpen ? machine.keys().heapBytes() + machine.leases().heapBytes() : 0;
+      long keyBytes = staysOpen ? machine.keyBytes() : 0;
       return new AtRest(facts.build(), rightsOf(boot.memberId(), members, machine.auth().view()), keyBytes);
     }
 

@@ -10,6 +10,7 @@ import dev.kvorum.api.healingpb.StoredSuccession;
 import dev.kvorum.api.healingpb.WriteCheck;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.World;
+import dev.kvorum.healing.join.Obstacles;
 import dev.kvorum.healing.join.Roles;
 import dev.kvorum.healing.join.SetAside;
 import dev.kvorum.healing.join.StartState;
@@ -118,7 +119,7 @@ final class OwnState {
     return state.setPlan(plan)
         .setLineage(durable.getLineage())
         .setStartState(status.state().label())
-        .setActivity(obstacle == null || !activity.isEmpty() ? activity : obstacle.getWhy() + "; " + obstacle.getNext())
+        .setActivity(obstacle == null || !activity.isEmpty() ? activity : Obstacles.describe(obstacle))
         .setDiskFreeBytes(diskFreeBytes)
         .setFreeBytes(Math.max(0, diskFreeBytes - fixed.getWalBytes()))
         .addAllKnownMembers(known.all())

@@ -1,5 +1,6 @@
 package dev.kvorum.healing.succession;
 
+import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.clusterpb.ClusterCommand;
 import dev.kvorum.api.clusterpb.ClusterCommand.Kind;
 import dev.kvorum.api.clusterpb.PlanSummary;
@@ -8,10 +9,12 @@ import dev.kvorum.api.healingpb.Machine;
 import dev.kvorum.api.healingpb.MemberState;
 import dev.kvorum.api.healingpb.Plan;
 import dev.kvorum.env.ByteSize;
+import dev.kvorum.env.FailureReason;
 import dev.kvorum.healing.join.Roles;
 import dev.kvorum.member.bootstrap.BackupAccess;
 import dev.kvorum.member.peer.PeerSettings;
 import dev.kvorum.state.membership.MemberIds;
+import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -73,6 +76,17 @@ record PlanText(Plan plan, ClusterSurvey survey, BackupEvidence evidence) {
         + (lacksFounder
             ? "Its founder does not answer. " + PlanRules.lostFounderAdvice(Lineages.founderName(plan))
             : "Once --yes has shown its end, the same command begins a new one");
+  }
+
+  static String ofFailedPreparation(Plan plan, String member, Exception failure) {
+    String reason =
+        switch (failure) {
+          case IOException io -> FailureReason.sentence(io);
+          case EtcdException refusal -> refusal.text();
+          default -> failure.toString();
+        };
+    String advice = plan.hasBackupEnd() ? ". With --ignore-backup, the best log is continued" : "";
+    return member + " cannot prepare the data: " + reason + advice;
   }
 
   private static String roleOf(Machine machine) {

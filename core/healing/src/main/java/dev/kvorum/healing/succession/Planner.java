@@ -30,6 +30,8 @@ final class Planner {
   /// A command that is repeated later than this is a new one, unless its work is not complete.
   private static final long REPEAT_MILLIS = TimeUnit.HOURS.toMillis(1);
   private static final long PASSWORD_NANOS = TimeUnit.SECONDS.toNanos(10);
+  /// Leaves room in 63 bits for thousands of further commands.
+  private static final long BUMP_MAX = 1_000_000_000_000_000L;
 
   private final World world;
   private final StateQueries queries;
@@ -95,7 +97,7 @@ final class Planner {
           case SWITCHOVER -> !hasSnapshot && !readsHistory;
           case UNSPECIFIED, UNRECOGNIZED -> false;
         };
-    boolean isBumpValid = command.getBumpRevision() >= 0 && command.getBumpRevision() <= Long.MAX_VALUE / 1_024;
+    boolean isBumpValid = command.getBumpRevision() >= 0 && command.getBumpRevision() <= BUMP_MAX;
     if (!isValid || !isBumpValid || (readsHistory && command.getIgnoresBackup())) {
       throw EtcdException.of(GrpcCode.INVALID_ARGUMENT, "the command is not valid");
     }

@@ -1,10 +1,8 @@
 package dev.kvorum.healing.succession;
 
-import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.healingpb.Lineage;
 import dev.kvorum.api.healingpb.MemberState;
 import dev.kvorum.api.healingpb.Plan;
-import dev.kvorum.env.FailureReason;
 import dev.kvorum.healing.join.Roles;
 import dev.kvorum.healing.join.SetAside;
 import dev.kvorum.member.bootstrap.Bootstrap;
@@ -112,10 +110,7 @@ final class Pledges {
       if (founder.isClosed().getAsBoolean()) {
         throw new InterruptedIOException("the member has stopped");
       }
-      String reason =
-          e instanceof IOException io ? FailureReason.sentence(io) : e instanceof EtcdException no ? no.text() : e + "";
-      String advice = plan.hasBackupEnd() ? ". With --ignore-backup, the best log is continued" : "";
-      giveUp(plan, config.name() + " cannot prepare the data: " + reason + advice);
+      giveUp(plan, PlanText.ofFailedPreparation(plan, config.name(), e));
       return null;
     }
   }

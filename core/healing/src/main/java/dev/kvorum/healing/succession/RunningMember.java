@@ -11,6 +11,7 @@ import dev.kvorum.api.healingpb.WriteCheck;
 import dev.kvorum.env.Loop;
 import dev.kvorum.healing.health.HealthReader;
 import dev.kvorum.healing.join.Demotion;
+import dev.kvorum.healing.join.Obstacles;
 import dev.kvorum.healing.join.StartState;
 import dev.kvorum.healing.join.Statuses;
 import dev.kvorum.member.Extension;
@@ -219,8 +220,7 @@ public final class RunningMember implements Extension, RecoveryView, StateQuerie
       PeerState peer = local.peers().of(member.id());
       MemberStatus status = peer.hasAnswered() ? peer.status() : null;
       if (status != null && status.hasObstacle()) {
-        String reason = status.getObstacle().getWhy() + "; " + status.getObstacle().getNext();
-        waiting.add(new WaitingPeer(member.name(), status.getStartState(), reason));
+        waiting.add(new WaitingPeer(member.name(), status.getStartState(), Obstacles.describe(status.getObstacle())));
       }
     }
     absentStates.values().stream()

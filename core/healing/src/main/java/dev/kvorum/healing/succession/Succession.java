@@ -124,7 +124,7 @@ public final class Succession {
           status().moveTo(StartState.FENCED);
           Obstacle fenced = Obstacles.replacedWithoutFlag(status().roles().describeReplacement(boot.clusterId()));
           log.report(HealingStep.FENCED, fenced.getWhy(), fenced.getNext());
-          throw new StartupException(fenced.getWhy() + "; " + fenced.getNext());
+          throw new StartupException(Obstacles.describe(fenced));
         }
       } catch (IOException | RuntimeException e) {
         boot.close();

@@ -70,7 +70,7 @@ public final class StateMemory {
   public void look() {
     allCompacted = machine.keys().currentRevision() == machine.keys().compactRevision();
     pendingBytes = machine.backend().pendingBytes();
-    long bytes = machine.keys().heapBytes() + machine.leases().heapBytes();
+    long bytes = machine.keyBytes();
     keyBytes = bytes;
     memory.keysTake(bytes);
     reserve.observe(memory.keyBytesMax(), bytes, machine.keys().compactRevision());
