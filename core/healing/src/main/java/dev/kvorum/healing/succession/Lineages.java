@@ -82,20 +82,21 @@ final class Lineages {
         heard.getClusterId() == own.getClusterId()
             || isListed
             || (hasAddress && own.getPlanId() != 0)
-            || hasListedPeer(heard, member);
+            || hasListedPeer(heard, member, member.getMembersList().stream().map(ListedMember::getPeerUrlsList))
+            || hasListedPeer(heard, member, own.getMachinesList().stream().map(Machine::getPeerUrlsList));
     return isConcerned && areRelated(own, heard) ? merge(own, heard) : own;
   }
 
   /// Whether `member` is at its own address, and in one cluster with a machine of the lineage. Its token then does not
   /// matter. A clone has another address, or no such peer.
-  private static boolean hasListedPeer(Lineage lineage, MemberState member) {
+  ///
+  /// @param cluster the peer URLs of the members, or of all machines. A member that has missed its removal can recover
+  ///     alone, and then knows the others only as absent machines
+  private static boolean hasListedPeer(Lineage lineage, MemberState member, Stream<List<String>> cluster) {
+    List<List<String>> all = cluster.toList();
     List<List<String>> others =
-        member.getMembersList().stream()
-            .<List<String>>map(ListedMember::getPeerUrlsList)
-            .filter(urls -> Collections.disjoint(urls, member.getPeerUrlsList()))
-            .toList();
-    return others.size() < member.getMembersCount()
-        && others.stream().anyMatch(urls -> Roles.machineAt(lineage, urls) != null);
+        all.stream().filter(urls -> Collections.disjoint(urls, member.getPeerUrlsList())).toList();
+    return others.size() < all.size() && others.stream().anyMatch(urls -> Roles.machineAt(lineage, urls) != null);
   }
 
   /// The member's lineage, or that of a cluster which has seen no command.

@@ -30,6 +30,15 @@ class LineagesTest {
   }
 
   @Test
+  void aMemberThatHasMissedItsRemovalAndRecoveredAloneFollowsALaterSuccessor() {
+    Lineage.Builder alone = successor.toBuilder().setClusterId(88).setPlanId(8).setFoundedAtMillis(-1);
+    alone.addMachinesBuilder().addAllPeerUrls(empty(9).getPeerUrlsList());
+
+    assertThat(follows(running(9, 0, 0).setClusterId(88).setLineage(alone))).isTrue();
+    assertThat(follows(running(8, 0, 0).setClusterId(88).setLineage(alone))).as("its clone").isFalse();
+  }
+
+  @Test
   void ofTwoSuccessorsTheLaterOneReplacesTheOtherOnBothSides() {
     Lineage later =
         successor.toBuilder().setClusterId(88).setPlanId(8).setFoundedAtMillis(1_000).setRevision(1).build();
