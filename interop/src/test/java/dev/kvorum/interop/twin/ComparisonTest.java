@@ -8,6 +8,7 @@ import dev.kvorum.interop.twin.Scenario.Target;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -59,6 +60,22 @@ class ComparisonTest {
     assertThat(worse(CUT, puts(0, 0), puts(10, 9_000))).isEmpty();
     assertThat(worse(CUT, puts(0, 0), puts(21, 1_500))).isEmpty();
     assertThat(worse(CUT, puts(0, 0), puts(11, 1_501))).hasSize(1);
+  }
+
+  @Test
+  void withoutAFaultAnApplicationWithAllEndpointsMayBeAsSlowAsEtcdsSlowestMember() {
+    Outcome etcd = withAllEndpoints(0, puts(21, 1_000));
+    assertThat(worse(HEALTHY, etcd, withAllEndpoints(2_500, puts(21, 1_000)))).isEmpty();
+    assertThat(worse(HEALTHY, etcd, withAllEndpoints(2_501, puts(21, 1_000)))).hasSize(1);
+    assertThat(worse(CUT, etcd, withAllEndpoints(2_500, puts(21, 1_000)))).hasSize(1);
+  }
+
+  private static Outcome withAllEndpoints(long millis, Outcome atMember) {
+    Map<Activity, Latencies> latencies = new HashMap<>(atMember.latencies());
+    latencies.put(
+        new Activity(null, Activity.ALL_MEMBERS, Kind.PUT),
+        new Latencies(Collections.nCopies(21, Duration.ofMillis(millis))));
+    return new Outcome(Map.of(), latencies, null, null);
   }
 
   @Test

@@ -34,7 +34,8 @@ final class LatencyJudge {
         (activity, latencies) -> {
           Duration own = latencies.percentile(percent);
           Latencies expected = Objects.requireNonNull(etcd.get(activity));
-          Duration twin = expected.percentile(percent);
+          boolean isMixed = isHealthy && activity.member() == Activity.ALL_MEMBERS;
+          Duration twin = isMixed ? atSlowestMember(etcd, activity, percent) : expected.percentile(percent);
           boolean hasEnough = Math.min(latencies.all().size(), expected.all().size()) >= COUNT_MIN;
           if (hasEnough && isClearlyLonger(own, twin, margin)) {
             String time = own.equals(Latencies.NEVER) ? "never" : own.toMillis() + " ms";
@@ -43,5 +44,15 @@ final class LatencyJudge {
           }
         });
     return findings;
+  }
+
+  /// Without a fault, no client leaves a member. Chance then decides how many requests of an application with all
+  /// endpoints meet the member under pressure. Each member is still compared with its twin.
+  private static Duration atSlowestMember(Map<Activity, Latencies> twin, Activity activity, int percent) {
+    return twin.entrySet().stream()
+        .filter(other -> other.getKey().kind() == activity.kind())
+        .map(other -> other.getValue().percentile(percent))
+        .max(Duration::compareTo)
+        .orElseThrow();
   }
 }
