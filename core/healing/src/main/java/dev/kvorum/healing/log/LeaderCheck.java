@@ -12,12 +12,14 @@ import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.peer.PeerMonitor;
+import dev.kvorum.member.peer.PeerState;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.membership.MemberIds;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Lets this member vote for another member, or follow it, only if their logs have no [LogOutlines#conflict].
@@ -74,9 +76,12 @@ public final class LeaderCheck {
     return !hasEnded;
   }
 
+  /// The health has only the members in this member's log, which is empty if it was removed as it joined.
   private boolean isRemovalConfirmed(ClusterHealth now) {
     return !now.etcdMembers().isEmpty()
-        || now.statuses().values().stream()
+        || local.peers().peers().stream()
+            .filter(PeerState::hasAnswered)
+            .flatMap(peer -> Stream.ofNullable(peer.status()))
             .filter(status -> status.getIsReady() && status.getClusterId() == local.clusterId())
             .anyMatch(status -> status.getMembersList().stream().noneMatch(each -> each.getId() == local.memberId()));
   }

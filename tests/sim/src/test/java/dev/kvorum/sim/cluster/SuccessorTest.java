@@ -26,6 +26,7 @@ import dev.kvorum.sim.client.Requests;
 import dev.kvorum.sim.model.Answer;
 import dev.kvorum.sim.world.Promise;
 import dev.kvorum.state.request.Request;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -176,6 +177,26 @@ class SuccessorTest {
     operated.awaitVoters(all.stream().filter(node -> !operated.down.contains(node)).toList());
     operated.cluster.onState((node, from, to) -> {});
     operated.down.clear();
+    operated.awaitVoters(all);
+  }
+
+  @Test
+  void aMemberThatIsCutOffAsItJoinsLearnsOfItsRemovalAndJoinsAgain() {
+    byte[] snapshot = operated.snapshot(survivor);
+    List<Node> cutOff = new ArrayList<>();
+    operated.cluster.onState(
+        (node, from, to) -> {
+          if (from == StartState.JOINING && cutOff.isEmpty()) {
+            cutOff.add(node);
+            List<Long> rest = all.stream().filter(other -> other != node).map(Node::address).toList();
+            operated.cluster.network().partition(List.of(node.address()), rest);
+          }
+        });
+
+    operated.restore(snapshot, List.of(survivor));
+    operated.awaitVoters(all.stream().filter(node -> !cutOff.contains(node)).toList());
+    operated.cluster.network().heal();
+
     operated.awaitVoters(all);
   }
 
