@@ -15,12 +15,15 @@ import org.slf4j.LoggerFactory;
 /// when its [Roles] change. Owned by the apply loop.
 public final class Promotion {
   private static final Logger LOG = LoggerFactory.getLogger(Promotion.class);
+  /// In election timeouts: how long a member whose log has no members yet waits for a leader.
+  private static final int FIRST_LEADER_WAIT = 10;
 
   private final MemberView local;
   private final MemberActions actions;
   private final HealthReader health;
   private final Roles roles;
   private final JoinClient leader;
+  private long leaderSeenNanos;
 
   public Promotion(MemberView local, MemberActions actions, HealthReader health, Roles roles) {
     this.local = local;
@@ -28,6 +31,7 @@ public final class Promotion {
     this.health = health;
     this.roles = roles;
     this.leader = new JoinClient(local);
+    this.leaderSeenNanos = local.world().clock().nanos();
   }
 
   public void start() {
@@ -43,9 +47,20 @@ public final class Promotion {
       }
     } else if (hasLostPlace(health.now())) {
       actions.restart(); // that leader did not exist during the start
+    } else if (hasWaitedForFirstLeader()) {
+      actions.restart(); // it may have been removed, and know no member that could say so
     } else {
       start();
     }
+  }
+
+  private boolean hasWaitedForFirstLeader() {
+    long nowNanos = local.world().clock().nanos();
+    if (local.raft().lead() != 0) {
+      leaderSeenNanos = nowNanos;
+    }
+    return local.state().membership().members().isEmpty()
+        && nowNanos - leaderSeenNanos >= FIRST_LEADER_WAIT * local.electionNanos();
   }
 
   /// A replica that an older leader has promoted votes, because the others count on it.

@@ -113,6 +113,10 @@ public final class LeaderCheck {
     if (claim.equals(admittedLeader) || !(leads || message instanceof Message.Vote)) {
       return true;
     }
+    if (leads && local.raft().committed() == 0 && local.state().membership().members().isEmpty()) {
+      admittedLeader = claim; // this member has no history, and after a restart no address at which it could ask
+      return true;
+    }
     if (message instanceof Message.Vote vote) {
       lastVote = vote;
     }
