@@ -75,7 +75,7 @@ public final class ContinuousBackup implements Extension {
     this.storeLoop = new StoreLoop("backup-log", local, status);
     this.marker = new HistoryMarker(local);
     this.presence = new StorePresence(local, target);
-    this.snapshots = new SnapshotSchedule(local, target, status, () -> mustList = true);
+    this.snapshots = new SnapshotSchedule(local, target, status, presence, () -> mustList = true);
     this.shipper = new LogShipper(local, target, status, marker, snapshots::writeFailed);
     this.listing = new BackupListing(local, target, status, marker);
     this.storeCheck = new StoreCheck(local, target, status, storeLoop, presence);

@@ -23,6 +23,7 @@ final class SnapshotSchedule {
   private final Clock clock;
   private final Runnable saved;
   private final Cleanup cleanup;
+  private final StorePresence presence;
 
   private @Nullable ObjectName newest;
   private long dueNanos;
@@ -32,10 +33,11 @@ final class SnapshotSchedule {
   private volatile boolean isStopped;
 
   /// @param saved runs when the store may have a new snapshot
-  SnapshotSchedule(MemberView local, BackupTarget target, BackupStatus status, Runnable saved) {
+  SnapshotSchedule(MemberView local, BackupTarget target, BackupStatus status, StorePresence presence, Runnable saved) {
     this.local = local;
     this.target = target;
     this.status = status;
+    this.presence = presence;
     this.storeLoop = new StoreLoop("backup-snapshots", local, status);
     this.clock = local.world().clock();
     this.saved = saved;
@@ -95,7 +97,7 @@ final class SnapshotSchedule {
             storeLoop.submit(
                 SAVE,
                 () -> {
-                  upload.run(name, database, () -> makeRoom(shipment));
+                  upload.run(name, database, () -> prepareStore(shipment));
                   status.succeeded(SAVE);
                   return () -> ended(true);
                 },
@@ -103,7 +105,8 @@ final class SnapshotSchedule {
   }
 
   /// On the store loop. A store that forbids deletions still gets its snapshot.
-  private void makeRoom(Shipment shipment) {
+  private void prepareStore(Shipment shipment) throws IOException {
+    presence.check(); // the local copy can have taken minutes
     try {
       cleanup.run(shipment.history(), shipment.oldestKept());
     } catch (IOException e) {

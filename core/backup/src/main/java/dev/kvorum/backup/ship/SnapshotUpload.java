@@ -30,7 +30,7 @@ record SnapshotUpload(MemberView local, BackupTarget target, History history, Bo
   private static final int STEP_BYTES = 256 << 10;
 
   /// Closes `database`.
-  void run(ObjectName name, BackendSnapshot database, Runnable beforeUpload) throws IOException {
+  void run(ObjectName name, BackendSnapshot database, StoreLoop.Action beforeUpload) throws IOException {
     long begun = local.world().clock().nanos();
     long size = database.sizeBytes();
     try (database;

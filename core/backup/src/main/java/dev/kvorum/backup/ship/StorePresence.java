@@ -5,17 +5,17 @@ import dev.kvorum.member.MemberView;
 import dev.kvorum.member.bootstrap.MemberDirectory;
 import dev.kvorum.member.bootstrap.NumberMarker;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Tells a new store from one that is not mounted. A leader creates the directory of a new store. If it did that below
 /// an empty mount point, the backup would go to its own disk, and a plan would miss all other timelines.
 ///
-/// The file `member/backup-url-<hash>` says that the member has found a store at that URL. Owned by the log's
-/// [StoreLoop].
+/// The file `member/backup-url-<hash>` says that the member has found a store at that URL. Thread-safe.
 final class StorePresence {
   private final ObjectStore store;
   private final NumberMarker marker;
   private final long urlHash;
-  private boolean wasFound;
+  private final AtomicBoolean wasFound = new AtomicBoolean();
 
   StorePresence(MemberView local, BackupTarget target) {
     this.store = target.store();
@@ -28,13 +28,12 @@ final class StorePresence {
     try {
       store.requirePresent();
     } catch (IOException missing) {
-      if (wasFound || marker.first() == urlHash) {
+      if (wasFound.get() || marker.first() == urlHash) {
         throw missing;
       }
       return;
     }
-    if (!wasFound) {
-      wasFound = true; // first, so that a full disk fails only one round
+    if (!wasFound.getAndSet(true)) { // first, so that a full disk fails only one round
       marker.write(urlHash);
     }
   }
