@@ -74,7 +74,10 @@ final class KnownMembers {
     if (status != null && status.hasSettings()) {
       known.setSettings(status.getSettings());
     }
-    return known.setMember(Statuses.listed(member)).setIsJoining(member.isLearner() && isJoining).build();
+    // A leader also removes a read replica that has not started under its ID, and adds it again.
+    return known.setMember(Statuses.listed(member))
+        .setIsJoining(member.isLearner() && (isJoining || !member.isStarted()))
+        .build();
   }
 
   static @Nullable KnownMember at(List<KnownMember> members, List<String> peerUrls) {
