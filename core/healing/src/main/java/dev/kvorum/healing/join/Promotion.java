@@ -39,6 +39,9 @@ public final class Promotion {
   }
 
   private void step() {
+    if (local.raft().lead() != 0) {
+      leaderSeenNanos = local.world().clock().nanos();
+    }
     if (local.isReady()) {
       if (roles.isReplica()) {
         watchRole();
@@ -55,12 +58,8 @@ public final class Promotion {
   }
 
   private boolean hasWaitedForFirstLeader() {
-    long nowNanos = local.world().clock().nanos();
-    if (local.raft().lead() != 0) {
-      leaderSeenNanos = nowNanos;
-    }
     return local.state().membership().members().isEmpty()
-        && nowNanos - leaderSeenNanos >= FIRST_LEADER_WAIT * local.electionNanos();
+        && local.world().clock().nanos() - leaderSeenNanos >= FIRST_LEADER_WAIT * local.electionNanos();
   }
 
   /// A replica that an older leader has promoted votes, because the others count on it.

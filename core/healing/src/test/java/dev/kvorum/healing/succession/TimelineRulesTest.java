@@ -50,6 +50,7 @@ class TimelineRulesTest {
   void aLaterTimelineIsRefusedUntilItIsContinuedOrIgnored() {
     assertRefused(rules(RECOVER, OWN, RESTORED), "recover --history restored");
     assertRefused(rules(RESTORE, OWN, RESTORED), "restore --history restored");
+    assertRefused(rules(RESTORE, OWN, RESTORED), "--ignore-timeline restored");
     TimelineRules continued = rules(RECOVER.toBuilder().setHistory("restored").build(), OWN, RESTORED);
     TimelineRules ignored = rules(RECOVER.toBuilder().addIgnoredTimelines("restored").build(), OWN, RESTORED);
     assertAccepted(continued);

@@ -22,7 +22,7 @@ public enum SendAway {
       case NONE -> null;
       case ALL -> ResumingClient.EXACT;
       // No client resumes `Observe`.
-      case KNOWN -> (method.isWatch() || method.isRenewal()) && concerns(headers) ? recognize(headers) : null;
+      case KNOWN -> (method.isWatch() || method.isRenewal()) && !mayMissTheEnd(headers) ? recognize(headers) : null;
     };
   }
 

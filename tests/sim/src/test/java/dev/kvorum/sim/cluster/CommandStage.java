@@ -94,6 +94,13 @@ final class CommandStage {
 
   /// Repeats the command until it is complete.
   CommandClient.Ending carryOut(ClusterCommand command, byte[] snapshot, List<Node> endpoints) {
+    AtomicReference<CommandClient.Ending> end = begin(command, snapshot, endpoints);
+    await("the command ends", () -> end.get() != null);
+    return Objects.requireNonNull(end.get());
+  }
+
+  /// Like [#carryOut], but does not wait.
+  AtomicReference<CommandClient.Ending> begin(ClusterCommand command, byte[] snapshot, List<Node> endpoints) {
     AtomicReference<CommandClient.Ending> end = new AtomicReference<>();
     CommandClient client = new CommandClient(cluster, stage.random.split(), endpoints, proposal -> true);
     stage.scheduler.spawn(
@@ -106,8 +113,7 @@ final class CommandStage {
           }
           end.set(ending);
         });
-    await("the command ends", () -> end.get() != null);
-    return Objects.requireNonNull(end.get());
+    return end;
   }
 
   CommandClient.Ending recover(Node survivor) {

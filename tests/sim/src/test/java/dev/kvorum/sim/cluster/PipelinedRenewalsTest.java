@@ -143,7 +143,8 @@ class PipelinedRenewalsTest {
     stage.pass(SECOND / 5);
     acknowledged.set(false);
     KeepAliveStream stream = streamTo(leader);
-    stream.renew(8); // an unknown lease is never answered without a confirmation
+    stream.renew(8); // a batch with an unknown lease is never answered without a confirmation
+    stream.renew(1);
     assertThat(stage.within(SECOND, acknowledged::get)).isTrue();
     Objects.requireNonNull(leader.host()).starve("raft", 5 * SECOND);
     stage.pass(SECOND / 10);
@@ -155,8 +156,8 @@ class PipelinedRenewalsTest {
     stage.pass(2 * SECOND);
     cluster.network().heal();
 
-    awaitResponses(2, 10 * SECOND);
-    assertThat(responses).map(Response::ttlSeconds).containsExactly(0L, 30L);
+    awaitResponses(3, 10 * SECOND);
+    assertThat(responses).map(Response::ttlSeconds).containsExactly(0L, 55L, 30L); // the second is 5 s late
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.kvorum.sim.cluster;
 
 import static dev.kvorum.sim.cluster.Stage.SECOND;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.Encoded;
@@ -19,6 +20,7 @@ import dev.kvorum.member.Member;
 import dev.kvorum.member.config.HealingOptions;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Reply;
+import dev.kvorum.raft.Message;
 import dev.kvorum.sim.backup.MemoryStore;
 import dev.kvorum.sim.client.KvClient;
 import dev.kvorum.sim.client.MemberOperator;
@@ -30,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -188,8 +191,7 @@ class SuccessorTest {
         (node, from, to) -> {
           if (from == StartState.JOINING && cutOff.isEmpty()) {
             cutOff.add(node);
-            List<Long> rest = all.stream().filter(other -> other != node).map(Node::address).toList();
-            operated.cluster.network().partition(List.of(node.address()), rest);
+            cutOff(node);
           }
         });
 
@@ -198,6 +200,63 @@ class SuccessorTest {
     operated.cluster.network().heal();
 
     operated.awaitVoters(all);
+  }
+
+  /// Such a member has no address at which to ask, and an etcd leader offers no outline.
+  @Test
+  void aMemberThatRestartsWithAnEmptyLogFollowsItsLeaderWithoutComparingLogs() {
+    Node joiner = restartWithEmptyLog();
+    long id = joiner.id();
+    List.of(joiner, survivor).forEach(node -> operated.cluster.network().blockDials(node.address()));
+
+    operated.await("it has the log", () -> joiner.member() != null && !joiner.configuration().voters().isEmpty());
+    operated.cluster.network().heal();
+
+    operated.awaitVoters(all);
+    assertThat(joiner.id()).isEqualTo(id);
+  }
+
+  @Test
+  void aMemberThatRestartsWithAnEmptyLogAndIsThenRemovedJoinsAgain() {
+    Node joiner = restartWithEmptyLog();
+    cutOff(joiner);
+    operated.awaitVoters(all.stream().filter(node -> node != joiner).toList());
+    operated.cluster.network().heal();
+
+    operated.awaitVoters(all);
+  }
+
+  /// Kills the first member that joins a successor when it has stored the leader's term, and no entry.
+  ///
+  /// @return that member, when its next process has checked its data
+  private Node restartWithEmptyLog() {
+    List<Node> joining = new ArrayList<>();
+    AtomicBoolean isKilled = new AtomicBoolean();
+    AtomicBoolean hasChecked = new AtomicBoolean();
+    operated.cluster.onState(
+        (node, from, to) -> {
+          if (from == StartState.JOINING && joining.isEmpty()) {
+            joining.add(node);
+          } else if (from == StartState.CHECKING && joining.contains(node)) {
+            hasChecked.set(true);
+          }
+        });
+    operated.cluster.network().onSend(
+        message -> {
+          boolean isOfJoiner = joining.stream().anyMatch(node -> node.id() == message.from());
+          if (message instanceof Message.AppendResponse && isOfJoiner && !isKilled.getAndSet(true)) {
+            stage.scheduler.after(0, joining.getFirst()::kill);
+          }
+        });
+    byte[] snapshot = operated.snapshot(survivor);
+    operated.begin(CommandStage.restoreOf(snapshot).build(), snapshot, List.of(survivor));
+    operated.await("the restart", hasChecked::get);
+    return joining.getFirst();
+  }
+
+  private void cutOff(Node node) {
+    List<Long> rest = all.stream().filter(other -> other != node).map(Node::address).toList();
+    operated.cluster.network().partition(List.of(node.address()), rest);
   }
 
   @Test
