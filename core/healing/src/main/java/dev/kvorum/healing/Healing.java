@@ -62,7 +62,7 @@ public final class Healing implements Extension, ReadReplicas {
     this.local = local;
     this.actions = actions;
     this.isAutomatic = local.startCheck() != Startup.Check.NONE;
-    this.health = new HealthReader(local);
+    this.health = new HealthReader(local, status.roles()::isToBeReplica);
     this.outline = new OwnOutline(local);
     this.leaderCheck = new LeaderCheck(local, actions, outline);
     this.staleList = new StaleList(local.world().disk(), local.config());

@@ -12,10 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Reads the [ClusterHealth] from what the member's monitor of peers has published. Any thread, but callbacks run on
 /// the apply loop.
-public record HealthReader(MemberView local) {
+///
+/// @param isToBeReplica whether the last `etcdctl cluster` command has made that member a read replica
+public record HealthReader(MemberView local, Predicate<ClusterMember> isToBeReplica) {
   public ClusterHealth now() {
     MembershipView membership = local.state().membership();
     Map<Long, MemberStatus> statuses = new HashMap<>();
@@ -23,14 +26,15 @@ public record HealthReader(MemberView local) {
     Set<Long> etcdMembers = new HashSet<>();
     for (PeerState peer : local.peers().peers()) {
       MemberStatus status = peer.status();
-      if (membership.member(peer.id()) == null) {
+      ClusterMember member = membership.member(peer.id());
+      if (member == null) {
         continue;
       }
       if (peer.countsAsEtcd()) {
         etcdMembers.add(peer.id());
         kinds.put(peer.id(), LearnerKind.PLAIN);
       } else if (status != null) {
-        kinds.put(peer.id(), LearnerKind.of(status));
+        kinds.put(peer.id(), LearnerKind.of(status, isToBeReplica.test(member)));
         if (peer.hasAnswered()) {
           statuses.put(peer.id(), status);
         }

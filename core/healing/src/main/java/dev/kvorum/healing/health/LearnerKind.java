@@ -12,8 +12,9 @@ public enum LearnerKind {
   /// It has not answered since the start of this process.
   UNKNOWN;
 
-  public static LearnerKind of(MemberStatus status) {
-    if (status.getIsReadReplica()) {
+  /// @param isToBeReplica by the last command. A member that is still starting may not have heard of it
+  public static LearnerKind of(MemberStatus status, boolean isToBeReplica) {
+    if (status.getIsReadReplica() || (isToBeReplica && status.getPhase() != MemberStatus.Phase.RUNNING)) {
       return READ_REPLICA;
     }
     return status.getJoinsAutomatically() ? JOINING : PLAIN;

@@ -3,6 +3,7 @@ package dev.kvorum.healing.join;
 import dev.kvorum.api.healingpb.Lineage;
 import dev.kvorum.api.healingpb.Machine;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import java.util.Collections;
 import java.util.List;
@@ -31,6 +32,11 @@ public record Roles(MemberConfig flags, Supplier<Lineage> source) {
   public static boolean isReplica(Lineage lineage, List<String> peerUrls, boolean hasReplicaFlag) {
     Machine machine = machineAt(lineage, peerUrls);
     return machine != null && machine.getOverridesFlag() ? !machine.getIsVoter() : hasReplicaFlag;
+  }
+
+  /// Whether a command has made `other` a read replica, whatever its flags are.
+  public boolean isToBeReplica(ClusterMember other) {
+    return isReplica(lineage(), other.peerUrlsOrNone(), false);
   }
 
   /// Whether a command has made the member a read replica, so that it has to give up a vote if it has one.

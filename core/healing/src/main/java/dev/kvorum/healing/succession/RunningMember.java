@@ -12,6 +12,7 @@ import dev.kvorum.env.Loop;
 import dev.kvorum.healing.health.HealthReader;
 import dev.kvorum.healing.join.Demotion;
 import dev.kvorum.healing.join.Obstacles;
+import dev.kvorum.healing.join.Roles;
 import dev.kvorum.healing.join.StartState;
 import dev.kvorum.healing.join.Statuses;
 import dev.kvorum.member.Extension;
@@ -79,7 +80,8 @@ public final class RunningMember implements Extension, RecoveryView, StateQuerie
     own.report("");
     local.answer(StateQueries.STATE, queries::answer);
     if (local.config().healing().autoJoin()) {
-      new Demotion(local, actions, new HealthReader(local), own.status().roles()).start();
+      Roles roles = own.status().roles();
+      new Demotion(local, actions, new HealthReader(local, roles::isToBeReplica), roles).start();
     }
     owner.execute(() -> round(owner));
   }

@@ -130,7 +130,7 @@ class JoinRulesTest {
     }
     MembershipView membership = new MembershipView(members, List.of(), null, DowngradeInfo.NONE);
     Map<Long, LearnerKind> kinds = new HashMap<>();
-    statuses.forEach((id, status) -> kinds.put(id, LearnerKind.of(status)));
+    statuses.forEach((id, status) -> kinds.put(id, LearnerKind.of(status, false)));
     ClusterHealth health =
         new ClusterHealth(CLUSTER, 1, input.isLeaderHealthy(), membership, statuses, etcdMembers, kinds);
     MemberConfig caller = config(input.callerUrl(), 1).withCluster(cluster -> cluster.withLearnersMax(2));
