@@ -2,6 +2,7 @@ package dev.kvorum.proxy;
 
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EncodedFields;
+import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.etcdserverpb.LeaseKeepAliveRequest;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The proxy's calls that renew leases at the members. Owned by one loop.
 ///
@@ -38,6 +40,7 @@ final class RenewalCalls {
 
   private final Supplier<ClientCall<byte[], byte[]>> newCall;
   private final Executor home;
+  private final Executor afterPause;
   private final Set<Renewal> running = new HashSet<>();
   /// The renewals that can start when there is room for a call, oldest first.
   private final SequencedMap<Renewal, List<Waiter>> startable = new LinkedHashMap<>();
@@ -50,9 +53,11 @@ final class RenewalCalls {
   record Waiter(Metadata headers, Reply<Encoded> reply, BooleanSupplier isCancelled) {}
 
   /// @param newCall makes a `LeaseKeepAlive` call whose listener runs on `home`
-  RenewalCalls(Supplier<ClientCall<byte[], byte[]>> newCall, Executor home) {
+  /// @param afterPause runs a task on `home` when it is time to ask again whether there is a leader
+  RenewalCalls(Supplier<ClientCall<byte[], byte[]>> newCall, Executor home, Executor afterPause) {
     this.newCall = newCall;
     this.home = home;
+    this.afterPause = afterPause;
   }
 
   void add(Renewal renewal, Waiter waiter) {
@@ -146,14 +151,23 @@ final class RenewalCalls {
       }
     }
 
-    /// An error belongs to the first unanswered renewal. The later ones may be of other streams, and wait again.
-    /// So do all after a timeout, because a renewal waits for a member as long as its client does, as in etcd's proxy.
+    /// As in etcd's proxy, a renewal waits for a member and for a leader as long as its client does. jetcd requires a
+    /// leader for each renewal, and would report that error to the application.
     @Override
     public void onClose(Status status, Metadata trailers) {
       calls.remove(this);
+      if (EtcdError.NO_LEADER.message().equals(status.getDescription())) {
+        afterPause.execute(() -> end(null));
+      } else {
+        end(status.getCode() == Status.Code.DEADLINE_EXCEEDED ? null : status);
+      }
+    }
+
+    /// @param error belongs to the first unanswered renewal. The later ones may be of other streams, and wait again
+    private void end(@Nullable Status error) {
       unanswered.keySet().forEach(RenewalCalls.this::ended);
-      if (!unanswered.isEmpty() && status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
-        EtcdException refusal = refusalOf(status);
+      if (!unanswered.isEmpty() && error != null) {
+        EtcdException refusal = refusalOf(error);
         unanswered.pollFirstEntry().getValue().forEach(waiter -> waiter.reply().refuse(refusal));
       }
       unanswered.forEach(this::waitAgain);

@@ -12,6 +12,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.netty.util.concurrent.EventExecutor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Renews leases for clients, so that members hold no stream for each, and get one renewal for a lease that many
@@ -24,6 +25,9 @@ final class SharedLeases implements ServerCallAdapter.Handler {
   /// Longer than a member takes to say that it has no leader.
   private static final long PATIENCE_MILLIS = 10_000;
 
+  /// As long as Go's client waits before it opens its stream again.
+  private static final long NO_LEADER_PAUSE_MILLIS = 500;
+
   private final MemoryBudget memory;
   private final EventExecutor home;
   private final RenewalCalls calls;
@@ -31,7 +35,10 @@ final class SharedLeases implements ServerCallAdapter.Handler {
   SharedLeases(Members members, MemoryBudget memory, EventExecutor home) {
     this.memory = memory;
     this.home = home;
-    this.calls = new RenewalCalls(() -> new ShortCall(members, METHOD, PATIENCE_MILLIS, true, home), home);
+    this.calls =
+        new RenewalCalls(
+            () -> new ShortCall(members, METHOD, PATIENCE_MILLIS, true, home), home,
+            task -> home.schedule(task, NO_LEADER_PAUSE_MILLIS, TimeUnit.MILLISECONDS));
   }
 
   @Override

@@ -22,7 +22,8 @@ class RenewalCallsTest {
   private final List<MemberCall> started = new ArrayList<>();
   private final List<String> replies = new ArrayList<>();
   private final List<Long> gone = new ArrayList<>();
-  private final RenewalCalls calls = new RenewalCalls(MemberCall::new, Runnable::run);
+  private final List<Runnable> paused = new ArrayList<>();
+  private final RenewalCalls calls = new RenewalCalls(MemberCall::new, Runnable::run, paused::add);
 
   private final class MemberCall extends ClientCall<byte[], byte[]> {
     private final List<Long> leases = new ArrayList<>();
@@ -109,6 +110,18 @@ class RenewalCallsTest {
     started.getLast().end(Status.DEADLINE_EXCEEDED);
     started.getLast().end(Status.OK, 1);
     assertThat(replies).containsExactly("1 renewed");
+  }
+
+  @Test
+  void aRenewalWaitsForALeaderAndIsRepeatedAfterAPause() {
+    renew("a", 1);
+    started.getLast().end(Status.UNAVAILABLE.withDescription("etcdserver: no leader"));
+    renew("a", 1);
+    assertThat(started).hasSize(1);
+
+    paused.removeFirst().run();
+    started.getLast().end(Status.OK, 1);
+    assertThat(replies).containsExactly("1 renewed", "1 renewed");
   }
 
   @Test
