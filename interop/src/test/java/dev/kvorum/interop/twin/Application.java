@@ -84,6 +84,11 @@ final class Application {
     return recorders.keySet().stream().allMatch(kind -> kind == Kind.AWAITED_LOCK || recorder(kind).hasAllAnswers());
   }
 
+  /// Whether all puts and gets have ended.
+  boolean hasResponses() {
+    return recorder(Kind.PUT).hasAllAnswers() && recorder(Kind.GET).hasAllAnswers();
+  }
+
   /// @param keys all keys of the cluster, once the application holds its lock
   void awaitLock(List<KeyValue> keys) {
     lockKey = find(keys, key(Kind.HELD_LOCK)).getFirst();

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// One cluster with its applications: for each library one at each member, and one with all endpoints.
 final class Twin implements AutoCloseable {
   private static final Duration CALM = Duration.ofSeconds(1);
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
   /// The age of the leases and locks when the fault begins. Whether a lease outlasts a fault depends on the time since
   /// its last renewal, so that time must be the same on both twins.
@@ -140,8 +141,12 @@ final class Twin implements AutoCloseable {
       boolean isLate = scenario.load() == Load.LATE;
       run(isLate ? Load.IDLE : scenario.load(), after(CALM));
       applications.forEach(application -> application.timeOutages(true));
-      CompletableFuture<?> fault =
-          CompletableFuture.runAsync(() -> inflict(leastDowntime), Thread.ofPlatform().daemon()::start);
+      if (crowd != null) {
+        CompletableFuture<?> watches = inBackground(crowd::openWatches);
+        run(isLate ? Load.IDLE : scenario.load(), watches::isDone);
+        watches.join();
+      }
+      CompletableFuture<?> fault = beginFault(leastDowntime);
       if (isLate) {
         run(Load.IDLE, after(Load.TICK.multipliedBy(3)));
         // On both twins, the streams must break before their first event.
@@ -165,14 +170,22 @@ final class Twin implements AutoCloseable {
     finish();
   }
 
-  /// Begins midway between two ticks, however long the crowd takes to open its watches. Otherwise the same request
-  /// would race with the fault in each play.
+  private static CompletableFuture<?> inBackground(Runnable task) {
+    return CompletableFuture.runAsync(task, Thread.ofPlatform().daemon()::start);
+  }
+
+  /// The load pauses meanwhile. Otherwise the same request would race with the fault in each play, and get through on
+  /// the twin that is a few milliseconds quicker. [LatencyJudge] compares the speed.
+  private CompletableFuture<?> beginFault(CompletableFuture<Duration> leastDowntime) {
+    BooleanSupplier isLate = after(LONGEST_PAUSE);
+    Await.until(
+        "the responses", () -> isLate.getAsBoolean() || applications.stream().allMatch(Application::hasResponses));
+    CompletableFuture<?> fault = inBackground(() -> inflict(leastDowntime));
+    Await.pause(Load.TICK.toNanos());
+    return fault;
+  }
+
   private void inflict(CompletableFuture<Duration> leastDowntime) {
-    long tickNanos = System.nanoTime();
-    if (crowd != null) {
-      crowd.openWatches();
-    }
-    Await.pause(Math.floorMod(tickNanos + Load.TICK.toNanos() / 2 - System.nanoTime(), Load.TICK.toNanos()));
     log("the fault begins");
     timedFromNanos = System.nanoTime();
     if (crowd == null) {
