@@ -88,7 +88,9 @@ class FairProposalsTest {
       long committed = live.member.committedIndex();
       costly = IntStream.range(0, count).mapToObj(i -> compareRevisions(live, "a")).toList();
       quiet = put(live, NOISY, "later");
-      Await.until("two commits", () -> live.member.committedIndex() >= committed + 2);
+      Await.until(
+          "each write is committed or waits",
+          () -> live.member.committedIndex() - committed + totals(live).waiting() > count);
     }
     for (CompletableFuture<byte[]> txn : costly) {
       assertThat(TxnResponse.parseFrom(LiveMember.await(txn)).getSucceeded()).isTrue();
