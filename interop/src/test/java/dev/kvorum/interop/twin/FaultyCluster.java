@@ -32,6 +32,9 @@ final class FaultyCluster implements AutoCloseable {
   private static final List<String> SHORT_LOG = List.of("--snapshot-count=50", "--snapshot-catchup-entries=50");
 
   private static final String SNAPSHOT_BEGINS = "sending database snapshot";
+  /// From the receiver's isolation until the cut. It is fixed, so that the fault lasts equally long on both twins.
+  private static final Duration SNAPSHOT_PREPARATION = Duration.ofMillis(3_200);
+
   private static final Duration FOREVER = Duration.ofDays(1);
 
   /// A member that takes longer counts as lost. This bounds [AcceptedDifference#SLOWER_START].
@@ -209,20 +212,22 @@ final class FaultyCluster implements AutoCloseable {
     downtime.complete(Duration.ofNanos(System.nanoTime() - exitNanos));
   }
 
-  /// Lets the receiver miss 2 MB of puts, and returns when the leader sends a snapshot over a link of 1 MB/s.
+  /// Lets the receiver miss 2 MB of puts, and returns while the leader sends a snapshot over a link of 1 MB/s.
   private void beginSnapshot(Node receiver) {
+    long startNanos = System.nanoTime();
     long snapshots = snapshotsBegun();
     receiver.peerRelay().cut();
     PutRequest.Builder put = PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[16_000]));
     for (int i = 0; i < 128; i++) {
       KVGrpc.newFutureStub(node(0).channel()).put(put.setKey(ByteString.copyFromUtf8("filler/" + i)).build());
-      Await.pause(Duration.ofMillis(15).toNanos());
+      Await.pause(startNanos + Duration.ofMillis(15).multipliedBy(i + 1).toNanos() - System.nanoTime());
     }
     Await.pause(Duration.ofMillis(500).toNanos());
     receiver.peerRelay().throttle(1_000_000);
     receiver.peerRelay().dropConnections();
     receiver.peerRelay().reconnect();
     Await.slowly("the leader sends a snapshot", () -> snapshotsBegun() > snapshots);
+    Await.pause(startNanos + SNAPSHOT_PREPARATION.toNanos() - System.nanoTime());
   }
 
   private long snapshotsBegun() {

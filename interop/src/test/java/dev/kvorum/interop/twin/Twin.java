@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// One cluster with its applications: for each library one at each member, and one with all endpoints.
 final class Twin implements AutoCloseable {
   private static final Duration CALM = Duration.ofSeconds(1);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+  private static final Duration LONGEST_PAUSE = Duration.ofMillis(700);
 
   /// The age of the leases and locks when the fault begins. Whether a lease outlasts a fault depends on the time since
   /// its last renewal, so that time must be the same on both twins.
@@ -136,7 +136,7 @@ final class Twin implements AutoCloseable {
   void play(CompletableFuture<Duration> leastDowntime) {
     try {
       if (scenario.fault() != Fault.NONE) {
-        Await.pause(leasedNanos + LEASE_AGE.minus(CALM).toNanos() - System.nanoTime());
+        awaitLeaseAge(LEASE_AGE.minus(CALM).minus(LONGEST_PAUSE));
       }
       boolean isLate = scenario.load() == Load.LATE;
       run(isLate ? Load.IDLE : scenario.load(), after(CALM));
@@ -180,9 +180,16 @@ final class Twin implements AutoCloseable {
     BooleanSupplier isLate = after(LONGEST_PAUSE);
     Await.until(
         "the responses", () -> isLate.getAsBoolean() || applications.stream().allMatch(Application::hasResponses));
+    if (scenario.fault() != Fault.NONE) {
+      awaitLeaseAge(LEASE_AGE);
+    }
     CompletableFuture<?> fault = inBackground(() -> inflict(leastDowntime));
     Await.pause(Load.TICK.toNanos());
     return fault;
+  }
+
+  private void awaitLeaseAge(Duration age) {
+    Await.pause(leasedNanos + age.toNanos() - System.nanoTime());
   }
 
   private void inflict(CompletableFuture<Duration> leastDowntime) {

@@ -158,6 +158,7 @@ final class RenewalCalls {
       calls.remove(this);
       if (EtcdError.NO_LEADER.message().equals(status.getDescription())) {
         afterPause.execute(() -> end(null));
+        startCalls();
       } else {
         end(status.getCode() == Status.Code.DEADLINE_EXCEEDED ? null : status);
       }

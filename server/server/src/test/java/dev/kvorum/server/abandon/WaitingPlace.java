@@ -87,7 +87,7 @@ enum WaitingPlace {
       case FULL_BACKLOG -> {
         cluster.leaderLoops.stall("raft");
         // Small puts may fill all the memory for forwarded writes, and the empty ones leave no gap.
-        long bytes = cluster.follower().memory().share(Part.PEERS) * 11 / 10; // it grows when a connection closes
+        long bytes = cluster.follower().memory().share(Part.PEERS) * 11 / 10; // with a margin
         occupyWithPuts(cluster, 4_000, (int) (bytes / 4_000));
         occupyWithPuts(cluster, 0, 500);
       }

@@ -191,7 +191,7 @@ class SuccessorTest {
         (node, from, to) -> {
           if (from == StartState.JOINING && cutOff.isEmpty()) {
             cutOff.add(node);
-            cutOff(node);
+            operated.cluster.isolate(node);
           }
         });
 
@@ -219,7 +219,7 @@ class SuccessorTest {
   @Test
   void aMemberThatRestartsWithAnEmptyLogAndIsThenRemovedJoinsAgain() {
     Node joiner = restartWithEmptyLog();
-    cutOff(joiner);
+    operated.cluster.isolate(joiner);
     operated.awaitVoters(all.stream().filter(node -> node != joiner).toList());
     operated.cluster.network().heal();
 
@@ -252,11 +252,6 @@ class SuccessorTest {
     operated.begin(CommandStage.restoreOf(snapshot).build(), snapshot, List.of(survivor));
     operated.await("the restart", hasChecked::get);
     return joining.getFirst();
-  }
-
-  private void cutOff(Node node) {
-    List<Long> rest = all.stream().filter(other -> other != node).map(Node::address).toList();
-    operated.cluster.network().partition(List.of(node.address()), rest);
   }
 
   @Test
