@@ -75,7 +75,7 @@
     <!-- the version that grpc-netty asks for -->
     <netty.version>4.2.17.Final</netty.version>
     <grpc.codegen.version>1.83.0</grpc.codegen.version>
-    <tcnative.version>2.0.82.Final</tcnative.version>
+    <tcnative.version>2.0.87.Final</tcnative.version>
     <conscrypt.version>2.9.0</conscrypt.version>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -338,6 +338,11 @@
         <groupId>at.favre.lib</groupId>
         <artifactId>bcrypt</artifactId>
         <version>0.10.2</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>10.11.1</version>
       </dependency>
       <dependency>
         <groupId>org.snakeyaml</groupId>

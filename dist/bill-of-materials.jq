@@ -23,29 +23,41 @@ def roots:
       purl: "pkg:pypi/certifi@\($version)", licenses: [{license: {id: "MPL-2.0"}}]
     };
 
-# $linked names the libraries that are statically linked into the file.
+# BoringSSL has no releases. Its advisories name commits.
+def boringssl:
+  {
+    name: "boringssl", version: ., purl: "pkg:github/google/boringssl@\(.)",
+    cpe: "cpe:2.3:a:google:boringssl:\(.):*:*:*:*:*:*:*"
+  };
+
+def apr:
+  {name: "apr", version: ., purl: "pkg:generic/apache/apr@\(.)", cpe: "cpe:2.3:a:apache:portable_runtime:\(.):*:*:*:*:*:*:*"};
+
+# $linked has the libraries that are statically linked into the file.
 def native($group; $name; $version; $linked):
   {
     "bom-ref": .path, type: "library", $group, $name, $version, description: "The native library \(.path)",
     purl: "pkg:maven/\($group)/\($name)@\($version)", hashes: [{alg: "SHA-256", content: .sha256}], licenses: apache,
-    components: [{type: "library", name: $linked[], licenses: apache}]
+    components: [$linked[] | {type: "library", licenses: apache} + .]
   };
 
-def native_library($bom):
-  if .path | contains("tcnative") then
-    native("io.netty"; "netty-tcnative-boringssl-static"; $bom | version_of("netty-tcnative-classes");
-      ["boringssl", "apr"])
-    + {pedigree: {notes: "Kvorum has changed this file. See share/licenses/tcnative.txt."}}
-  elif .path | contains("conscrypt") then
-    native("org.conscrypt"; "conscrypt-openjdk-uber"; $bom | version_of("conscrypt-openjdk-uber"); ["boringssl"])
-  else
-    error("describe \(.path) in dist/bill-of-materials.jq")
-  end;
+def native_libraries($bom):
+  . as {$tcnative, $conscrypt}
+  | .libraries[]
+  | if .path | contains("tcnative") then
+      native("io.netty"; "netty-tcnative-boringssl-static"; $bom | version_of("netty-tcnative-classes");
+        $tcnative | [(extract("BoringSSL-Revision: (\\w+)") | boringssl), (extract("Apr-Version: ([0-9.]+)") | apr)])
+    elif .path | contains("conscrypt") then
+      native("org.conscrypt"; "conscrypt-openjdk-uber"; $bom | version_of("conscrypt-openjdk-uber");
+        [$conscrypt | extract("BoringSSL-Version: (\\w+)") | boringssl])
+    else
+      error("describe \(.path) in dist/bill-of-materials.jq")
+    end;
 
 . as $bom
 | .metadata.component as $subject
 | "pkg:generic/kvorum@\($subject.version)" as $purl
-| ([$archives[] | runtime, roots, (.libraries[] | native_library($bom)) | {"bom-ref": .purl} + .] | unique) as $added
+| ([$archives[] | runtime, roots, native_libraries($bom) | {"bom-ref": .purl} + .] | unique) as $added
 | .metadata.component += {
     name: "kvorum", description: "Kvorum, a distributed key-value store that is compatible with etcd",
     $purl, "bom-ref": $purl

@@ -32,7 +32,7 @@ find_sources() (
   cd "$root" || exit
   sources="pom.xml libraries/pom.xml bin/etcd bin/etcdctl bin/etcdutl bin/bolt bin/cluster"
   sources="$sources dist/pom.xml dist/pack dist/layout.sh dist/TrustStore.java dist/jvm.sh"
-  sources="$sources dist/limits.sh dist/server.sh"
+  sources="$sources dist/limits.sh dist/server.sh dist/native-libraries.sha256"
   for module in $(modules); do
     sources="$sources $module/pom.xml $module/src/main"
   done

@@ -6,6 +6,9 @@
 
 fail() {
   echo "${0##*/}: $1" >&2
+  case $1 in
+    *"$(printf '\r')"*) echo "${0##*/}: the value has a carriage return; the shell keeps that of a CRLF line end" >&2 ;;
+  esac
   exit 1
 }
 

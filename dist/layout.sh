@@ -51,13 +51,22 @@ compress() {
   tar ${2:-} -C "${1%/*}" -cf - "${1##*/}" | gzip -n
 }
 
-# Copies the native libraries for TLS into the installation $1, from the directory $2 into which Maven has unpacked
-# them. $3 is the processor, as `uname -m` names it. The installation has its jar, and `jdk` is set.
+# Unpacks the native libraries for TLS into the installation $1, from the jars in the directory $2. $3 is the processor,
+# as `uname -m` names it. The caller sets `root` and `jdk`.
 add_native_libraries() {
   case $3 in
-    x86_64) cp "$2"/META-INF/native/*x86_64.so "$1/lib" ;;
-    aarch64) cp "$2"/META-INF/native/*aarch_64.so "$1/lib" ;;
+    x86_64) suffix=x86_64.so ;;
+    aarch64) suffix=aarch_64.so ;;
     *) return 0 ;;
   esac
-  "$jdk/bin/java" -cp "$1/lib/kvorum.jar" dev.kvorum.env.linux.KeyUsagePatch "$1"/lib/libnetty_tcnative*
+  (cd "$2" && sha256sum -c "$root/dist/native-libraries.sha256" >/dev/null) || {
+    echo "[ERROR] a jar in $2 is not the one that dist/native-libraries.sha256 names" >&2
+    exit 1
+  }
+  mkdir "$1/native"
+  while read -r _ library_jar; do
+    (cd "$1/native" && "$jdk/bin/jar" -xf "$2/$library_jar" META-INF/native/)
+  done <"$root/dist/native-libraries.sha256"
+  cp "$1"/native/META-INF/native/*"$suffix" "$1/lib"
+  rm -rf "$1/native"
 }

@@ -25,12 +25,26 @@ each_cgroup() {
       *,"$1",*) mount=/sys/fs/cgroup/$1 ;;
       *) continue ;;
     esac
+    [ -d "$mount" ] || find_cgroup_mount "$1"
     path=${path%/}/
+    # A container's mount begins at its own cgroup, so it lacks the first part of the path.
+    while [ "$path" != / ] && [ ! -d "$mount$path" ]; do
+      path=/${path#/*/}
+    done
     while [ -n "$path" ]; do
       path=${path%/*}
       "$2" "$mount$path" 2>/dev/null
     done
   done </proc/self/cgroup
+}
+
+# Sets mount to where version 1 has the controller $1, if it is mounted.
+find_cgroup_mount() {
+  while read -r _ directory type options _; do
+    case $type,$options, in
+      cgroup,"$1",* | cgroup,*,"$1",*) mount=$directory ;;
+    esac
+  done </proc/self/mounts
 }
 
 # ---- Resource limits ----
@@ -90,6 +104,11 @@ lower_memory_to_cgroup() {
   for file in memory.max memory.high memory.limit_in_bytes; do
     ! read_number "$1/$file" || lower_memory "$number"
   done
+  # With version 1, a container does not see the directories of its ancestors, but only their lowest limit.
+  [ -e "$1/memory.limit_in_bytes" ] && [ -r "$1/memory.stat" ] || return 0
+  while read -r name value; do
+    [ "$name" != hierarchical_memory_limit ] || lower_memory "$value"
+  done <"$1/memory.stat"
 }
 
 # Lowers memory_kib to $1 bytes.

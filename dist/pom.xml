@@ -144,11 +144,11 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- layout.sh puts those of one processor into lib -->
+            <!-- layout.sh checks these jars, and puts the libraries of one processor into lib -->
             <id>native-libraries</id>
             <phase>prepare-package</phase>
             <goals>
-              <goal>unpack</goal>
+              <goal>copy</goal>
             </goals>
             <configuration>
               <artifactItems>
@@ -170,9 +170,7 @@
                   <version>${conscrypt.version}</version>
                 </artifactItem>
               </artifactItems>
-              <includes>META-INF/native/*.so</includes>
               <outputDirectory>${project.build.directory}/native</outputDirectory>
-              <markersDirectory>${project.build.directory}/native</markersDirectory>
             </configuration>
           </execution>
           <execution>

@@ -23,6 +23,8 @@ subtrees:
           - file: docs/operating/zones
           - file: docs/operating/read-replicas
       - file: docs/operating/security
+        entries:
+          - file: docs/operating/identities
       - file: docs/operating/backup
         entries:
           - file: docs/operating/backup-s3

@@ -239,6 +239,16 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} defragmented its database."
 
+  # Only members with TLS or --auth-identity-file have this metric.
+  - name: kvorum-security
+    rules:
+      - alert: KvorumReloadFailed
+        expr: kvorum_reload_failed{job=~".*etcd.*"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reload {{ $labels.setting }}, and keeps the old content. Run etcdctl doctor."
+
   # Only members with --quota-file have these metrics.
   - name: kvorum-quotas
     rules:

@@ -109,7 +109,8 @@
                       <exclude>dev.kvorum:client</exclude>
                       <exclude>com.google.errorprone:*</exclude>
                       <exclude>org.jspecify:*</exclude>
-                      <!-- an embedded member refuses the tracing flags -->
+                      <!-- an embedded member refuses the tracing flags and the identity file -->
+                      <exclude>com.nimbusds:*</exclude>
                       <exclude>io.opentelemetry:*</exclude>
                     </excludes>
                   </artifactSet>
@@ -139,6 +140,7 @@
                         <exclude>META-INF/proguard/**</exclude>
                         <exclude>META-INF/services/reactor.*</exclude>
                         <exclude>META-INF/versions/**</exclude>
+                        <exclude>dev/kvorum/server/identity/**</exclude>
                         <exclude>dev/kvorum/server/tracing/**</exclude>
                         <exclude>org/slf4j/LoggerFactory*</exclude>
                       </excludes>

@@ -166,6 +166,12 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 3
           resources: {{- toYaml .Values.resources | nindent 12 }}
+          {{- if semverCompare ">=1.27.0-0" .Capabilities.KubeVersion.Version }}
+          # The member sizes its heap and its threads at its start.
+          resizePolicy:
+            - {resourceName: cpu, restartPolicy: RestartContainer}
+            - {resourceName: memory, restartPolicy: RestartContainer}
+          {{- end }}
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false

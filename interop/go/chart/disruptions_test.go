@@ -143,6 +143,12 @@ func TestWithTheAdmissionPolicyAnUpdateWaitsForEveryVoter(t *testing.T) {
 	harness.Succeeded(t, r.helm("upgrade", "--set=upgradeChecks=false,admissionPolicy.enabled=true"))
 	r.awaitPolicy(true)
 
+	// Kubernetes may spread the endpoints of the client service over several slices.
+	r.Create(inGroup("discovery.k8s.io")+"/endpointslices", object{"addressType": "IPv4", "endpoints": []object{}, "metadata": object{
+		"name": "second", "finalizers": []string{"kvorum.dev/test"},
+		"labels": object{"kubernetes.io/service-name": "kvorum", "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io"},
+	}})
+
 	r.restartAll("first")
 	r.mustSpare(2, 2)
 	// The controller creates a missing pod and tries the deletion in one step, before any cache has the new pod.
@@ -172,10 +178,16 @@ func TestWithTheAdmissionPolicyAnUpdateWaitsForEveryVoter(t *testing.T) {
 	r.finish(2)
 }
 
-func TestAnInstallationOfTheLastReleaseCanBeUpgraded(t *testing.T) {
+func TestAnInstallationOfAnEarlierReleaseCanBeUpgraded(t *testing.T) {
+	last := harness.MustRun(t, "sed", "-n", "s/^commit=//p", harness.Root()+"/interop/build-release")
+	t.Run("the last one", func(t *testing.T) { upgradeFrom(t, strings.TrimSpace(last), true) })
+	t.Run("0.3.0, whose voters may be in two zones", func(t *testing.T) { upgradeFrom(t, "786c2581", false) })
+}
+
+func upgradeFrom(t *testing.T, commit string, hasThreeZones bool) {
 	r := withoutContainers(t)
 	released := t.TempDir()
-	sh(t, `git -C "$1" archive "$(sed -n 's/^commit=//p' "$1/interop/build-release")" dist/chart | tar -x -C "$2"`, harness.Root(), released)
+	sh(t, `git -C "$1" archive "$3" dist/chart | tar -x -C "$2"`, harness.Root(), released, commit)
 	harness.Succeeded(t, helm(t, r.Kubeconfig, "install", "kvorum", released+"/dist/chart", "--set=spread.zones=required"))
 	r.start(0, 1, 2)
 
@@ -185,8 +197,8 @@ func TestAnInstallationOfTheLastReleaseCanBeUpgraded(t *testing.T) {
 		r.start(ordinal)
 	}
 	harness.Succeeded(t, r.helm("upgrade", "--reuse-values", "--set=admissionPolicy.enabled=true"))
-	if manifest := harness.Succeeded(t, helm(t, r.Kubeconfig, "get", "manifest", "kvorum")); strings.Contains(manifest, "minDomains") {
-		t.Error("the voters may be in two zones, and could not be scheduled again")
+	if manifest := harness.Succeeded(t, helm(t, r.Kubeconfig, "get", "manifest", "kvorum")); strings.Contains(manifest, "minDomains") != hasThreeZones {
+		t.Error("the upgrade has changed how many zones the voters need")
 	}
 }
 

@@ -26,6 +26,7 @@ type manifest struct {
 type container struct {
 	Image         string
 	Command, Args []string
+	ResizePolicy  []struct{ ResourceName, RestartPolicy string } // nothing resizes a pod here
 	Env           []struct {
 		Name, Value string
 		ValueFrom   struct {

@@ -2,6 +2,7 @@ package chart
 
 import (
 	"encoding/xml"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -29,6 +30,14 @@ func TestTheChartPassesLint(t *testing.T) {
 	harness.Succeeded(t, helm(t, os.DevNull, "lint", "--strict", chartDir(), allValues))
 	harness.Succeeded(t, helm(t, os.DevNull, "lint", "--strict", chartDir(), allValues, "--set=readReplicas=2"))
 	harness.Succeeded(t, helm(t, os.DevNull, "lint", "--strict", chartDir(), "--set=admissionPolicy.enabled=true", "--kube-version=1.34"))
+}
+
+func TestAResizeInPlaceRestartsTheMember(t *testing.T) {
+	for version, want := range map[string]string{"1.26": "[]", "1.34": "[{cpu RestartContainer} {memory RestartContainer}]"} {
+		if got := fmt.Sprint(podTemplate(t, "--kube-version="+version).Spec.Containers[0].ResizePolicy); got != want {
+			t.Errorf("Kubernetes %s: %s", version, got)
+		}
+	}
 }
 
 func TestAPodRunsOnlyTheServerOfThisVersion(t *testing.T) {

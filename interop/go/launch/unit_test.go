@@ -17,6 +17,7 @@ func TestSystemdTakesTheUnitAndMakesItsUser(t *testing.T) {
 	sh(t, `cd "$1"
 mkdir -p opt etc/systemd/system
 cp -R --parents /usr/lib/systemd/system .
+cp -L --parents /bin/sh .
 mv "$2" opt/kvorum
 cp opt/kvorum/share/etcd.service etc/systemd/system
 systemd-sysusers --root="$1" - <opt/kvorum/share/sysusers.conf

@@ -127,6 +127,11 @@ func anUpgradeRestartsOnlyARunningMember(d debian, manager packageManager) {
 	d.mustPrint("hello", readGreeting)
 	d.must(`journalctl --sync; ! journalctl -u etcd | grep -E 'start-up cache is not used|"level":"error"|Failed with result'`)
 
+	if manager == apt { // rpm only warns of a failed script
+		d.mustMention("has failed to restart", "echo ETCD_HEARTBEAT_INTERVAL=0 >>/etc/default/etcd; ! "+manager.reinstall)
+		d.mustPrint("hello", "sed -i '$d' /etc/default/etcd; dpkg --configure -a >/dev/null; "+readGreeting)
+	}
+
 	d.must("systemctl stop etcd; " + manager.reinstall)
 	d.mustPrint("inactive enabled", serviceState)
 	d.must("systemctl start etcd")

@@ -17,12 +17,12 @@ import (
 )
 
 // checkNativeTLS shows that BoringSSL serves, and accepts a certificate that it
-// would refuse by default for two reasons: its curve, and its key usage.
+// would refuse by default for its curve.
 func (i *installation) checkNativeTLS() {
 	key, err := ecdsa.GenerateKey(elliptic.P521(), rand.Reader)
 	harness.Must(i.t, err)
 	template := &x509.Certificate{
-		NotAfter: time.Now().Add(time.Hour), IPAddresses: []net.IP{{127, 0, 0, 1}}, KeyUsage: x509.KeyUsageKeyEncipherment,
+		NotAfter: time.Now().Add(time.Hour), IPAddresses: []net.IP{{127, 0, 0, 1}}, KeyUsage: x509.KeyUsageDigitalSignature,
 	}
 	template.Subject.CommonName = "both"
 	der, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)

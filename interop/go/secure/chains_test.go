@@ -102,17 +102,6 @@ func TestBothHoldAuthoritiesToTheirLimits(t *testing.T) {
 	}
 }
 
-// BoringSSL would refuse these certificates; see KeyUsagePatch.
-func TestBothIgnoreTheKeyUsageOfServerAndClient(t *testing.T) {
-	ca := newAuthority(t, "ca")
-	both := ca.issue(t, "member", loopback, func(c *x509.Certificate) { c.KeyUsage = x509.KeyUsageKeyEncipherment })
-	for _, m := range bothOverTLS(t, "--cert-file="+both.Cert, "--key-file="+both.Key, "--client-cert-auth", "--trusted-ca-file="+ca.File) {
-		m.Start(t)
-		mustFare(t, "a key that is not for signing", harness.Tool("etcdctl"), m, nil,
-			"--cacert="+ca.File, "--cert="+both.Cert, "--key="+both.Key, "get", "a")
-	}
-}
-
 func TestARevokedCertificateIsRefusedWhereHTTPHasAPortOfItsOwn(t *testing.T) {
 	ca := newAuthority(t, "ca")
 	server, alice, revoked := ca.issue(t, "server", loopback, nil), ca.issue(t, "alice", nil, nil), ca.issue(t, "bob", nil, nil)

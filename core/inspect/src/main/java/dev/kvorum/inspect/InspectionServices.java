@@ -20,8 +20,8 @@ import dev.kvorum.inspect.activity.ActivityRecorder;
 import dev.kvorum.inspect.activity.ActivityService;
 import dev.kvorum.inspect.common.Inspection;
 import dev.kvorum.inspect.coordination.CoordinationService;
-import dev.kvorum.inspect.diagnosis.CertificateSource;
 import dev.kvorum.inspect.diagnosis.DiagnosisService;
+import dev.kvorum.inspect.diagnosis.SecurityFiles;
 import dev.kvorum.inspect.keyspace.KeyspaceService;
 import dev.kvorum.member.Extension;
 import dev.kvorum.member.MemberView;
@@ -37,16 +37,17 @@ public final class InspectionServices implements Extension {
   private final CoordinationService coordination;
   private final DiagnosisService diagnosis;
 
+  /// @param release the version of Kvorum
   /// @param backup null if the member keeps none
   /// @param recovery null for a member without a peer port
   public InspectionServices(
-      MemberView local, CertificateSource certificates, @Nullable ContinuousBackup backup,
+      MemberView local, String release, SecurityFiles files, @Nullable ContinuousBackup backup,
       @Nullable RecoveryView recovery) {
     Inspection inspection = new Inspection(local);
     this.keyspace = new KeyspaceService(inspection);
     this.activity = new ActivityService(inspection);
     this.coordination = new CoordinationService(inspection);
-    this.diagnosis = new DiagnosisService(inspection, activity.recorder(), certificates, backup, recovery);
+    this.diagnosis = new DiagnosisService(inspection, activity.recorder(), release, files, backup, recovery);
   }
 
   /// Takes the requests that have ended.

@@ -5,6 +5,9 @@ import dev.kvorum.env.Failpoint;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.World;
 import dev.kvorum.member.access.Admission;
+import dev.kvorum.member.access.OutsideIdentities;
+import dev.kvorum.member.access.OutsideLogins;
+import dev.kvorum.member.access.Passwords;
 import dev.kvorum.member.apply.AppliedState;
 import dev.kvorum.member.auth.AuthService;
 import dev.kvorum.member.auth.FairPasswords;
@@ -97,10 +100,16 @@ public final class Member {
     Headers headers = own.headers;
     ReadIndex readIndex = own.readIndex;
     StorageJobs jobs = own.jobs;
+    OutsideIdentities identities = context.credentials().outside();
+    int threads = Passwords.threads(world.loops().parallelism());
+    OutsideLogins outside =
+        identities == null
+            ? null
+            : new OutsideLogins(identities, state::rights, readIndex::await, own.fairness, threads);
     this.admission =
         new Admission(
-            state::rights, own.tokens, context.credentials().signed(), own.applyLoop::appliedIndex,
-            this::hasLeader, readIndex::await);
+            state::rights, own.tokens, context.credentials(), outside, own.applyLoop::appliedIndex, this::hasLeader,
+            readIndex::await);
     this.kv =
         new KvService(
             world, config, own.proposals, readIndex, own.quota, state::view, admission, headers, jobs.compaction(),

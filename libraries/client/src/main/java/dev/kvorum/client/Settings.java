@@ -1,9 +1,13 @@
 package dev.kvorum.client;
 
+import dev.kvorum.api.tls.PemFiles;
 import dev.kvorum.client.rpc.ClusterSettings;
 import dev.kvorum.client.rpc.Credentials;
 import dev.kvorum.client.rpc.Endpoints;
 import dev.kvorum.client.rpc.Tls;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -65,6 +69,26 @@ public record Settings(
         () -> new Credentials.Password(
             Objects.requireNonNull(name.get(), "no user"), Objects.requireNonNull(password.get(), "no password"));
     return new Settings(endpoints, tls, new Credentials.Supplied(source), patience, learnsMembers);
+  }
+
+  /// Logs in with the token in a file, such as a projected service-account token of Kubernetes. A client in use reads
+  /// the file again each second. The members need `--auth-identity-file`.
+  public Settings tokenFile(Path file) {
+    Objects.requireNonNull(file, "file");
+    Credentials token = new Credentials.Supplied(() -> new Credentials.Password("", tokenIn(file)), true);
+    return new Settings(endpoints, tls, token, patience, learnsMembers);
+  }
+
+  private static String tokenIn(Path file) {
+    try {
+      String token = new String(PemFiles.read(file), StandardCharsets.UTF_8).replace("\uFEFF", "").strip();
+      if (token.isEmpty()) {
+        throw new IOException(file + " is empty");
+      }
+      return token;
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read the token file: " + e.getMessage(), e);
+    }
   }
 
   /// The time limit of each request, including its retries. The default is 15 seconds.

@@ -9,6 +9,8 @@ import dev.kvorum.client.ClientOptions;
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.Settings;
 import dev.kvorum.client.rpc.Endpoints;
+import dev.kvorum.client.rpc.SettingText;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -54,7 +56,14 @@ record ClientFactory(Settings settings, ClientOptions options) {
         ClientOptions.defaults()
             .namespace(orEmpty(properties.namespace()))
             .keepAlive(pingTime, positive("etcd.keep-alive.timeout", properties.keepAlive().timeout()));
-    return new ClientFactory(settings.timeout(positive("etcd.timeout", properties.timeout())), options);
+    return new ClientFactory(
+        withTokenFile(settings, properties).timeout(positive("etcd.timeout", properties.timeout())), options);
+  }
+
+  private static Settings withTokenFile(Settings settings, EtcdProperties properties) {
+    String file = SettingText.trim(orEmpty(properties.tokenFile()));
+    require(file.isEmpty() || settings.credentials() == null, "etcd.token-file", file, "It excludes etcd.user.");
+    return file.isEmpty() ? settings : settings.tokenFile(Path.of(file));
   }
 
   ClientFactory withListener(ClientListener listener) {

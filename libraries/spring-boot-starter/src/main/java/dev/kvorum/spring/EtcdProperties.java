@@ -22,6 +22,7 @@ import org.springframework.util.StringUtils;
 /// @param endpoints Members of the cluster, each as host:port or as a URL.
 /// @param user User name for the login.
 /// @param password Password of the user.
+/// @param tokenFile File with a token of an outside issuer, instead of a password. It is read again when it changes.
 /// @param timeout Time limit of a request, including its retries.
 /// @param namespace Prefix that the client adds to all keys, including those of imports and locks.
 /// @param cacheFile Local file that keeps the last imports and instances, for a start while etcd is unavailable.
@@ -30,6 +31,7 @@ record EtcdProperties(
     @DefaultValue("localhost:2379") List<String> endpoints,
     @Nullable String user,
     @Nullable String password,
+    @Nullable String tokenFile,
     @DefaultValue("15s") String timeout,
     @Nullable String namespace,
     @Nullable String cacheFile,

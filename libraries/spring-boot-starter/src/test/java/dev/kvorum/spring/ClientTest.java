@@ -118,6 +118,7 @@ class ClientTest {
     "user=app:s3cret, must be set together",
     "password=s3cret, must be set together",
     "user=app password=s3cret timeout=0, etcd.timeout",
+    "user=app password=s3cret token-file=token, excludes etcd.user",
     "timeout=soon, Expected a duration",
     "keep-alive.time=-1s, etcd.keep-alive.time",
     "ssl.ca-certificate=missing.pem, etcd.ssl.ca-certificate",

@@ -79,7 +79,9 @@ final class AutoRegistration implements AutoServiceRegistration, SmartApplicatio
   @Override
   public void start() {
     isRunning = true;
-    if (isReady) {
+    if (isReady && properties.failFast()) {
+      updateOrWarn(); // a restart, like the first start, returns when the application is registered
+    } else if (isReady) {
       scheduler.run(this::updateOrWarn);
     }
   }

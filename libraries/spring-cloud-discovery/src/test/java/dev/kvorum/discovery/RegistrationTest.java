@@ -237,4 +237,17 @@ class RegistrationTest {
   void anInvalidSettingStopsTheStart(String setting, String message) {
     assertThatThrownBy(() -> start(member, WEB_SERVER, "etcd.discovery." + setting)).hasStackTraceContaining(message);
   }
+
+  @Test
+  void aRestartedContextIsRegisteredWhenTheRestartReturns() {
+    try (var app = start(member, WEB_SERVER)) {
+      AutoRegistration registration = app.getBean(AutoRegistration.class);
+      for (int i = 0; i < 10; i++) {
+        registration.stop();
+        assertThat(records()).isEmpty();
+        registration.start();
+        assertThat(records()).hasSize(1);
+      }
+    }
+  }
 }

@@ -5,6 +5,7 @@ import dev.kvorum.daemon.log.Logs;
 import dev.kvorum.daemon.systemd.InitDaemon;
 import dev.kvorum.env.Linux;
 import dev.kvorum.env.NativeText;
+import dev.kvorum.node.BuildInfo;
 import dev.kvorum.node.RestartRequiredException;
 import dev.kvorum.server.EtcdServer;
 import dev.kvorum.server.config.Arguments;
@@ -69,7 +70,7 @@ public final class Main {
     String program = System.getProperty(PROGRAM_PROPERTY, "etcd");
     return switch (Arguments.read(program, words, NativeText.variables(), DefaultHost::ofDefaultRoute)) {
       case StartRequest.Help() -> new Ending(help());
-      case StartRequest.Version() -> new Ending(print(System.out, VersionText.lines()));
+      case StartRequest.Version() -> new Ending(print(System.out, BuildInfo.lines()));
       case StartRequest.BadUsage(String line) -> {
         print(System.err, line + "\n" + Usage.howToCall());
         yield new Ending(2);

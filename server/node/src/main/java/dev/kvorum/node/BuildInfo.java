@@ -1,13 +1,34 @@
 package dev.kvorum.node;
 
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.metrics.MetricsRegistry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/// The version that this program reports. It is etcd's, because operators' tools compare it with etcd's versions.
+/// The versions of this program. Where etcd reports a version, it is etcd's, because operators' tools compare it.
 public final class BuildInfo {
   private static final String SHA_PROPERTY = "kvorum.git.sha";
 
   private BuildInfo() {}
+
+  /// Kvorum's own version.
+  public static String release() {
+    try (InputStream file = BuildInfo.class.getResourceAsStream("version")) {
+      return file == null ? "Not provided" : new String(file.readAllBytes(), StandardCharsets.UTF_8).strip();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public static void addTo(MetricsRegistry registry) {
+    registry
+        .gauges("kvorum_build_info", "The release of Kvorum and its commit. Always 1.", "version", "revision")
+        .labels(release(), gitSha())
+        .set(1);
+  }
 
   /// The commit this was built from, as far as the launcher knows.
   public static String gitSha() {
@@ -31,11 +52,12 @@ public final class BuildInfo {
     return arch.equals("aarch64") ? "arm64" : arch.equals("x86_64") ? "amd64" : arch;
   }
 
-  /// The four lines of `--version`.
+  /// The output of `--version`: etcd's four lines, which scripts read, and then Kvorum's own version.
   public static String lines() {
     return "etcd Version: " + MemberConfig.ETCD_VERSION
         + "\nGit SHA: " + gitSha()
         + "\nGo Version: " + runtime()
-        + "\nGo OS/Arch: " + os() + "/" + architecture() + "\n";
+        + "\nGo OS/Arch: " + os() + "/" + architecture()
+        + "\nKvorum Version: " + release() + "\n";
   }
 }

@@ -234,7 +234,8 @@ public final class Node implements AutoCloseable {
           succession == null ? new Healing(local, actions) : new Healing(local, actions, succession.status());
       RunningMember commands = succession == null ? null : succession.extension(local, actions);
       ContinuousBackup backup = target == null ? null : new ContinuousBackup(local, target);
-      InspectionServices inspection = new InspectionServices(local, environment.certificates(), backup, commands);
+      InspectionServices inspection =
+          new InspectionServices(local, BuildInfo.release(), environment.files(), backup, commands);
       QuotaReload reload = source == null ? null : new QuotaReload(local, source, quotas);
       return Stream.<@Nullable Extension>of(healing, commands, backup, inspection, reload)
           .filter(Objects::nonNull).toList();
@@ -251,7 +252,8 @@ public final class Node implements AutoCloseable {
         new BcryptPasswords(environment.hashing(), auth.bcryptCost()),
         new SecureRandom(),
         TokenOptions.read(auth.token(), () -> Instant.ofEpochMilli(environment.world().clock().wallMillis())),
-        auth.tokenNanos());
+        auth.tokenNanos(),
+        environment.identities());
   }
 
   private void describeMember() {
@@ -260,6 +262,7 @@ public final class Node implements AutoCloseable {
     AdmissionMetrics.addTo(metrics.registry(), member.fairness());
     metrics.quotaBackendBytes.set(member.config().backend().quotaBytes());
     metrics.serverVersion.labels(MemberConfig.ETCD_VERSION).set(1);
+    BuildInfo.addTo(metrics.registry());
     metrics.goVersion.labels(BuildInfo.runtime()).set(1);
     String id = Long.toHexString(member.memberId());
     metrics.serverId.labels(id).set(1);

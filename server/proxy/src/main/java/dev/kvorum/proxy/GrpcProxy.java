@@ -4,12 +4,14 @@ import dev.kvorum.api.etcdserverpb.Member;
 import dev.kvorum.env.Processors;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.node.BuildInfo;
 import dev.kvorum.node.MemoryMetrics;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ProxyConfig;
 import dev.kvorum.server.config.ProxyConfig.Resolver;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.ServerConfig.Limits;
+import dev.kvorum.server.debug.DebugGuard;
 import dev.kvorum.server.debug.DebugPages;
 import dev.kvorum.server.front.Front;
 import dev.kvorum.server.front.GrpcLimits;
@@ -18,6 +20,7 @@ import dev.kvorum.server.http.HttpDeadlines;
 import dev.kvorum.server.http.HttpFront;
 import dev.kvorum.server.http.HttpHandler;
 import dev.kvorum.server.metrics.ProcessMetrics;
+import dev.kvorum.server.metrics.Reloadable;
 import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.net.Listener;
@@ -65,6 +68,8 @@ public final class GrpcProxy {
     }
     EtcdMetrics metrics = new EtcdMetrics();
     ProcessMetrics.addTo(metrics.registry());
+    BuildInfo.addTo(metrics.registry());
+    Reloadable.addTo(metrics.registry(), tls.reloadables());
     MemoryMetrics.addBudgetTo(metrics.registry(), memory);
     ForwardedCalls forwarded = new ForwardedCalls(members, proxy, metrics, memory, loops.next());
     advertise(proxy, forwarded, loops);
@@ -73,7 +78,8 @@ public final class GrpcProxy {
     HttpHandler debug = DebugPages.ofProxy(proxy.diagnosis().pprof());
     HttpHandler all = exchange -> (exchange.query().path().startsWith("/debug/") ? debug : shown).handle(exchange);
     this.pages = new HttpFront(new CleanPaths(all), memory, HttpDeadlines.OF_CLIENTS);
-    this.metricsPages = new HttpFront(new CleanPaths(shown), memory, HttpDeadlines.OF_CLIENTS);
+    HttpHandler guarded = new DebugGuard(GoUrl.texts(config.listeners().client()), all);
+    this.metricsPages = new HttpFront(new CleanPaths(guarded), memory, HttpDeadlines.OF_CLIENTS);
     try {
       listen(config.listeners().client(), loops);
       listen(config.listeners().metrics(), loops);

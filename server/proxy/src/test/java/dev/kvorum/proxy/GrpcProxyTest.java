@@ -41,12 +41,12 @@ import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import java.io.FileNotFoundException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -375,13 +375,15 @@ class GrpcProxyTest {
   }
 
   @Test
-  void onlyTheClientPortHasDebugPages() throws Exception {
+  void theMetricsPortHasDebugPagesOnlyForThisMachine() throws Exception {
     String metrics = "http://127.0.0.1:" + Ports.reserve();
     through("--enable-pprof", "--metrics-addr=" + metrics);
     String clients = "http://127.0.0.1:" + proxies.getFirst().address().getPort();
 
     URI.create(clients + "/debug/pprof/").toURL().openStream().close();
-    assertThatThrownBy(() -> URI.create(metrics + "/debug/pprof/").toURL().openStream().close())
-        .isInstanceOf(FileNotFoundException.class);
+    URI.create(metrics + "/debug/pprof/").toURL().openStream().close();
+    URLConnection forwarded = URI.create(metrics + "/debug/pprof/").toURL().openConnection();
+    forwarded.setRequestProperty("X-Forwarded-For", "192.0.2.1");
+    assertThatThrownBy(forwarded::getInputStream).hasMessageContaining("403");
   }
 }

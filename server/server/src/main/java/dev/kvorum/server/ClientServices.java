@@ -10,10 +10,12 @@ import dev.kvorum.node.call.CallListener;
 import dev.kvorum.node.call.RpcDispatcher;
 import dev.kvorum.node.metrics.MetricsPage;
 import dev.kvorum.server.config.FeatureGates.Gate;
+import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.ServerConfig.Limits;
 import dev.kvorum.server.console.ConsolePages;
 import dev.kvorum.server.console.OriginCheck;
+import dev.kvorum.server.debug.DebugGuard;
 import dev.kvorum.server.debug.DebugPages;
 import dev.kvorum.server.front.Front;
 import dev.kvorum.server.front.GrpcCall;
@@ -31,6 +33,7 @@ import dev.kvorum.server.net.SpillFile;
 import io.netty.channel.ChannelPipeline;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -50,7 +53,10 @@ public final class ClientServices {
         new HttpRoutes(
             member, () -> new HttpRoutes.MetricsText(MetricsPage.CONTENT_TYPE, node.metricsPage()), workers,
             node.metrics(), DebugPages.ofMember(member, config.monitoring().pprof()));
-    this.pages = httpFront(config, member.memory(), routes.withoutDebugPages());
+    List<String> clientUrls = config.listeners().clientHttp().isEmpty()
+        ? GoUrl.texts(config.listeners().advertiseClient())
+        : GoUrl.texts(config.listeners().clientHttp());
+    this.pages = httpFront(config, member.memory(), new DebugGuard(clientUrls, routes));
     Gateway gateway = new Gateway(node.calls(), () -> !member.admission().isOpen(), routes);
     HttpHandler api = config.listeners().grpcGateway() ? gateway : routes;
     HttpHandler all = config.monitoring().console() ? new ConsolePages(gateway, workers, api) : api;
@@ -126,7 +132,7 @@ public final class ClientServices {
     front.serveHttp(pipeline, pagesAndGateway);
   }
 
-  /// Serves the pages without the gateway and `/debug/`, as a metrics listener does.
+  /// Serves the pages without the gateway, as a metrics listener does.
   void servePages(ChannelPipeline pipeline) {
     front.serveMonitoring(pipeline, pages);
   }

@@ -23,6 +23,7 @@ import dev.kvorum.server.http.CleanPaths;
 import dev.kvorum.server.http.HttpDeadlines;
 import dev.kvorum.server.http.HttpFront;
 import dev.kvorum.server.http.StartupPages;
+import dev.kvorum.server.metrics.Reloadable;
 import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.peer.Dialling;
 import dev.kvorum.server.peer.HttpLinks;
@@ -63,6 +64,7 @@ public final class EtcdServer {
 
   private final ServerConfig config;
   private final Listeners listeners;
+  private final MemberSecurity security;
   private final MemberTls tls;
   private final Node node;
   private final Member member;
@@ -76,12 +78,13 @@ public final class EtcdServer {
   }
 
   private EtcdServer(
-      ServerConfig config, Listeners listeners, MemberTls tls, Node node, OperatorPort operatorPort,
+      ServerConfig config, Listeners listeners, MemberSecurity security, Node node, OperatorPort operatorPort,
       ServerEnvironment environment) {
     this.operatorPort = operatorPort;
     this.config = config;
     this.listeners = listeners;
-    this.tls = tls;
+    this.security = security;
+    this.tls = security.tls();
     this.node = node;
     this.member = node.member();
     this.clients = new ClientServices(config, node, environment.world().loops().workers());
@@ -111,7 +114,8 @@ public final class EtcdServer {
   /// port bound.
   ///
   /// @param settings usually [MemberSettings#ofNode] of `config`
-  /// @throws IllegalArgumentException if `config` asks for mlock, or for tracing, which starts threads of its own
+  /// @throws IllegalArgumentException if `config` asks for mlock, or for tracing or outside identities, which start
+  ///     threads of their own
   public static EtcdServer start(
       ServerConfig config, NodeSettings settings, ServerEnvironment environment, OnHalt onHalt) throws IOException {
     if (config.backend().lockMemory()) {
@@ -119,6 +123,9 @@ public final class EtcdServer {
     }
     if (config.tracing().enabled()) {
       throw new IllegalArgumentException("enable-distributed-tracing is not available in an embedded member");
+    }
+    if (!config.auth().identityFile().isEmpty()) {
+      throw new IllegalArgumentException("auth-identity-file is not available in an embedded member");
     }
     return start(config, settings, environment, onHalt, () -> {});
   }
@@ -161,18 +168,22 @@ public final class EtcdServer {
   private static EtcdServer start(
       ServerConfig config, NodeSettings settings, Listeners listeners, OnHalt onHalt, ServerEnvironment environment)
       throws IOException {
-    MemberTls tls = new MemberTls(config, environment.handshakes());
-    OperatorPort operatorPort =
-        new OperatorPort(listeners.clients(), urls -> tls.clients(urls, config.listeners().clientHttp().isEmpty()));
-    Node node = startNode(config, settings, listeners, tls, operatorPort, onHalt, environment);
+    MemberSecurity security = new MemberSecurity(config, environment);
+    boolean alsoHttp = config.listeners().clientHttp().isEmpty();
+    OperatorPort operatorPort = new OperatorPort(listeners.clients(), urls -> security.tls().clients(urls, alsoHttp));
+    Node node = null;
     try {
-      EtcdServer server = new EtcdServer(config, listeners, tls, node, operatorPort, environment);
+      node = startNode(config, settings, listeners, security, operatorPort, onHalt, environment);
+      EtcdServer server = new EtcdServer(config, listeners, security, node, operatorPort, environment);
       StartReport.logQuota(config.backend());
       server.describe();
       server.serveMetrics();
       return server;
-    } catch (RuntimeException e) {
-      node.close();
+    } catch (IOException | RuntimeException e) {
+      if (node != null) {
+        node.close();
+      }
+      security.end();
       throw e;
     }
   }
@@ -182,12 +193,14 @@ public final class EtcdServer {
       ServerConfig config,
       NodeSettings settings,
       Listeners listeners,
-      MemberTls tls,
+      MemberSecurity security,
       OperatorPort operatorPort,
       OnHalt onHalt,
       ServerEnvironment environment)
       throws IOException {
     EtcdMetrics metrics = new EtcdMetrics();
+    Reloadable.addTo(metrics.registry(), security.reloadables());
+    MemberTls tls = security.tls();
     World world = environment.world();
     Dialling dialling = new Dialling(tls.dialling(), Dialling.localAddress(config));
     HttpLinks links =
@@ -204,7 +217,7 @@ public final class EtcdServer {
     NodeEnvironment nodeEnvironment =
         new NodeEnvironment(
             world, environment.budget(), environment.hashing(), metrics, links, tracer, onHalt::halted,
-            tls.certificates(world.loops().workers(), environment.peers()));
+            security.files(world.loops().workers(), environment.peers()), security.identities());
     Node node;
     HttpStartupLinks startupLinks = new HttpStartupLinks(port, new PeerClient(environment.peers().next(), dialling));
     if (settings.member().healing().autoJoin()) {
@@ -341,6 +354,7 @@ public final class EtcdServer {
     node.handOver();
     beforeClosing.run();
     node.closeWithoutTransfer();
+    security.end();
     interrupted |= Thread.interrupted();
     stopPeers();
     closingLine("closed etcd server");

@@ -96,6 +96,7 @@ final class StartReport {
 
   private void program() {
     add("etcd-version", MemberConfig.ETCD_VERSION);
+    add("kvorum-version", BuildInfo.release());
     add("git-sha", BuildInfo.gitSha());
     add("go-version", BuildInfo.runtime());
     add("go-os", BuildInfo.os());

@@ -65,12 +65,17 @@ class DebugPagesTest {
   }
 
   @Test
-  void theMetricsPortHasNoDebugPages() throws Exception {
+  void theMetricsPortHasDebugPagesOnlyForThisMachine() throws Exception {
     int port = Ports.reserve();
     servers.add(TestServer.start(directory, "--enable-pprof", "--listen-metrics-urls=http://127.0.0.1:" + port));
 
     for (String path : List.of("/debug/vars", "/debug/pprof/", "/debug/pprof/cmdline", "/debug/log-level")) {
-      assertThat(get(port, path).statusCode()).as(path).isEqualTo(404);
+      assertThat(get(port, path).statusCode()).as(path).isEqualTo(get(path).statusCode()).isNotIn(403, 404);
+      HttpRequest forwarded =
+          HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).header("Forwarded", "for=a").build();
+      HttpResponse<String> refusal = client.send(forwarded, HttpResponse.BodyHandlers.ofString());
+      assertThat(refusal.statusCode()).as(path).isEqualTo(403);
+      assertThat(refusal.body()).contains("only on loopback", "use the client port: http://127.0.0.1:");
     }
     for (String path : List.of("/metrics", "/health", "/livez", "/version")) {
       assertThat(get(port, path).statusCode()).as(path).isEqualTo(200);

@@ -80,6 +80,11 @@ public record Command(
     return new Command(name, synopsis, summary, details, flags, groups, words, List.of(allowed));
   }
 
+  /// For a parent that etcd's tools lack. Their parents answer an unknown word with the help, and succeed.
+  public Command refusingUnknownWords() {
+    return taking(0);
+  }
+
   boolean isParent() {
     return !groups.isEmpty();
   }

@@ -120,12 +120,22 @@ final class CommandLine {
     } catch (BadValueException e) {
       throw misused(String.valueOf(e.getMessage()));
     }
+    checkNoUnknownCommand(words);
     Invocation call = new Invocation(tool, command, path, flags, words, dash, terminal);
     if (!call.asksForHelp()) {
       checkWords(words);
       checkRequired();
     }
     return call;
+  }
+
+  private void checkNoUnknownCommand(List<String> words) throws UsageException {
+    if (command.isParent() && command.arity() == 0 && !words.isEmpty()) {
+      String near = Spelling.commands(words.getFirst(), command);
+      throw new UsageException(
+          "unknown command " + GoText.quote(words.getFirst()) + " for \"" + tool.name() + " " + path + "\"" + near,
+          Help.usage(tool, command, path));
+    }
   }
 
   private void checkWords(List<String> words) throws UsageException {

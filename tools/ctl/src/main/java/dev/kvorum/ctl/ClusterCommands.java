@@ -77,7 +77,8 @@ final class ClusterCommands {
     return Command.Group.unabbreviated(
         "Emergency commands",
         Command.parent(
-            "cluster", "Restores or recovers a cluster, or moves it to another site", restore, recover, switchover));
+            "cluster", "Restores or recovers a cluster, or moves it to another site", restore, recover, switchover)
+            .refusingUnknownWords());
   }
 
   static void restore(Invocation call) throws ToolException, IOException, InterruptedException {

@@ -82,6 +82,9 @@ final class DoctorDisplay {
         count + (ignored == 0 ? "" : " (" + ignored + " ignored)") + "."
             + (reachable == 0 ? "" : " Members up: " + reachable + " of " + report.members().size() + ".")
             + (tolerated < 0 ? "" : " Voters that may still fail: " + tolerated + "."));
+    if (!report.placement().releases().byMember().isEmpty()) {
+      print(report.placement().releases().line(this::label));
+    }
     if (report.placement().replicas() != null) {
       print(report.placement().replicas().line());
     }
@@ -156,6 +159,9 @@ final class DoctorDisplay {
     }
     if (report.placement().replicas() != null) {
       report.placement().replicas().addTo(json);
+    }
+    if (!report.placement().releases().byMember().isEmpty()) {
+      report.placement().releases().addTo(json);
     }
     addPlacement(json, report.placement());
     json.end('}').line();

@@ -8,13 +8,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The part of a member's report that says where the leader is, and how the members reach each other.
+/// The part of a member's report that says where the leader is, how the members reach each other, and what they run.
 ///
 /// @param priorities of the voters that have told their facts
 record DoctorPlacement(
-    String whyLeader, Map<Long, Long> priorities, List<Link> links, @Nullable DoctorReplicas replicas) {
+    String whyLeader, Map<Long, Long> priorities, List<Link> links, @Nullable DoctorReplicas replicas,
+    DoctorReleases releases) {
   /// Of a single member, of etcd and of an older Kvorum.
-  static final DoctorPlacement NONE = new DoctorPlacement("", Map.of(), List.of(), null);
+  static final DoctorPlacement NONE = new DoctorPlacement("", Map.of(), List.of(), null, DoctorReleases.NONE);
 
   /// @param state `up`, `down` or `cut`
   record Link(long memberId, long otherId, String state, long roundTripNanos) {}
@@ -39,7 +40,9 @@ record DoctorPlacement(
         priorities.put(member.number(Pb.MemberReport.ID), member.number(Pb.MemberReport.LEADER_PRIORITY));
       }
     }
-    return new DoctorPlacement(report.text(Pb.ReportResponse.WHY_LEADER), priorities, links, DoctorReplicas.of(report));
+    return new DoctorPlacement(
+        report.text(Pb.ReportResponse.WHY_LEADER), priorities, links, DoctorReplicas.of(report),
+        DoctorReleases.of(report));
   }
 
   boolean hasPriorities() {

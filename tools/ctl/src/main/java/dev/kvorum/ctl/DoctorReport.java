@@ -34,7 +34,7 @@ record DoctorReport(
       "A restore or a recovery may be waiting for its founder. The command then says what to do, and changes nothing.";
 
   /// In a partition, the report of the member that reaches the most voters counts. Among equal ones, a report with
-  /// links is better than that of an older Kvorum.
+  /// links and releases is better than that of an older Kvorum.
   static Message best(EndpointAnswers reports) throws ToolException, WireFormatException {
     Message best = reports.first();
     long clusterId = EndpointAnswers.clusterId(best);
@@ -52,7 +52,9 @@ record DoctorReport(
       boolean isLearner = member.number(Pb.MemberReport.ROLE) == Pb.MemberReport.Role.LEARNER;
       voters += member.truth(Pb.MemberReport.IS_REACHABLE) && !isLearner ? 1 : 0;
     }
-    return 2 * voters + (report.messages(Pb.ReportResponse.LINKS).isEmpty() ? 0 : 1);
+    return 3 * voters
+        + (report.messages(Pb.ReportResponse.LINKS).isEmpty() ? 0 : 1)
+        + (DoctorReleases.of(report).byMember().isEmpty() ? 0 : 1);
   }
 
   static DoctorReport of(EndpointAnswers reports) throws ToolException, WireFormatException {

@@ -67,7 +67,7 @@ final class EtcdFacts {
         status.texts(Pb.StatusResponse.ERRORS).stream().anyMatch(error -> error.contains("is damaged")),
         new MemberFacts.Events(leaderChanges(), false),
         MemberFacts.Shortages.NONE,
-        QuotaFacts.NONE, DelayFacts.NONE, NetworkFacts.NONE, false, 0, RecoveryFacts.NONE);
+        QuotaFacts.NONE, DelayFacts.NONE, NetworkFacts.NONE, false, 0, RecoveryFacts.NONE, List.of());
   }
 
   /// The metric counts since the member's start, so this is a mean for a member that has run for longer.

@@ -103,4 +103,15 @@ class ClusterCommandsTest {
       assertThat(shown).isEqualTo(new Outcome(ExitStatus.BAD_ARGUMENTS, "", "Error: " + each.get(1) + "\n"));
     }
   }
+
+  @Test
+  void anUnknownWordFailsInKvorumsOwnCommandsAndNotInEtcds() {
+    for (String line : List.of("cluster status", "cluster recover now", "doctor now", "top now", "du a b c")) {
+      assertThat(tool.run(line).status()).as(line).isNotZero();
+    }
+    assertThat(tool.run("cluster recovery").err())
+        .startsWith("Error: unknown command \"recovery\" for \"etcdctl cluster\"\n\nDid you mean this?\n\trecover\n");
+    assertThat(tool.run("cluster").status()).isZero();
+    assertThat(tool.run("member lsit").status()).isZero();
+  }
 }

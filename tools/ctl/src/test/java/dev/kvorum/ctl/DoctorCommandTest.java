@@ -32,12 +32,13 @@ class DoctorCommandTest {
 
   @Test
   void aHealthyMemberHasNoFindings() {
-    assertThat(tool.run("doctor"))
-        .isEqualTo(new Outcome(0, "No findings. Members up: 1 of 1. Voters that may still fail: 0.\n", ""));
-    assertThat(tool.run("doctor -w json").out())
+    String release = tool.run("doctor").out().replaceAll("(?s).*Kvorum: (\\d+\\.\\d+\\.\\d+(-SNAPSHOT)?) .*", "$1");
+    String summary = "No findings. Members up: 1 of 1. Voters that may still fail: 0.\n";
+    assertThat(tool.run("doctor")).isEqualTo(new Outcome(0, summary + "Kvorum: " + release + " (default).\n", ""));
+    assertThat(tool.run("doctor -w json").out().replaceFirst("\\{\"[0-9a-f]+\":", "{ID:"))
         .isEqualTo(
             "{\"status\":\"ok\",\"members\":1,\"members_up\":1,\"failures_tolerated\":0,\"ignored\":0,\"findings\":[],"
-                + "\"unchecked\":[]}\n");
+                + "\"unchecked\":[],\"releases\":{ID:\"" + release + "\"}}\n");
     assertThat(tool.run("doctor --ignore slow").err()).contains("unknown code \"slow\"", "slow-disk");
     assertThat(tool.run("doctor -w table").status()).isEqualTo(4);
   }

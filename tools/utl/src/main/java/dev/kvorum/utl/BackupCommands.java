@@ -60,7 +60,8 @@ final class BackupCommands {
           new Command(
                   "verify", "<url>", "Replays the whole backup, and names each damaged or missing object", HISTORY,
                   KEY_FILE, TEMP_DIR)
-              .taking(1));
+              .taking(1))
+          .refusingUnknownWords();
 
   private BackupCommands() {}
 }

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -113,5 +114,14 @@ class BackupDamageTest {
 
     assertThat(verify.status()).isOne();
     assertThat(verify.out()).contains(problem);
+  }
+
+  @Test
+  void aMisspelledCommandFailsAndNamesTheRightOne() {
+    for (String word : List.of("check", "verfy", "")) {
+      Run run = Run.of("backup", word, "file:///absent");
+      assertThat(run.status()).as(word).isNotZero();
+      assertThat(run.err()).contains("unknown command", "verify");
+    }
   }
 }

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 public record MemberFacts(
     Raft raft, Space space, @Nullable History history, Syncs syncs, Backup backup, List<Certificate> certificates,
     boolean isDamaged, Events events, Shortages shortages, QuotaFacts quotas, DelayFacts delays,
-    NetworkFacts network, boolean allowsCommands, int initialMembers, RecoveryFacts recovery) {
+    NetworkFacts network, boolean allowsCommands, int initialMembers, RecoveryFacts recovery,
+    List<FailedReload> failedReloads) {
 
   /// @param leaderId 0 for none
   /// @param settledIndex the commit index of at least [#SETTLE_SECONDS] ago, or 0

@@ -55,6 +55,20 @@ public record SubjectNames(List<String> addresses, List<String> hosts) {
     return found == null || found.isEmpty() ? null : found;
   }
 
+  /// The alternative name that is a URI. Null unless there is exactly one, as SPIFFE requires.
+  public static @Nullable String uri(X509Certificate certificate) {
+    try {
+      List<Der> uris =
+          CertificateFields.of(CertificateFields.encodingOf(certificate))
+              .entries(CertificateFields.ALTERNATIVE_NAMES).stream()
+              .filter(name -> name.tag() == CertificateFields.URI)
+              .toList();
+      return uris.size() == 1 ? new String(uris.get(0).content(), StandardCharsets.US_ASCII) : null;
+    } catch (IOException e) {
+      return null; // verification refuses such a certificate
+    }
+  }
+
   public boolean isEmpty() {
     return addresses.isEmpty() && hosts.isEmpty();
   }

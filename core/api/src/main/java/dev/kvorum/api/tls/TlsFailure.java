@@ -32,9 +32,14 @@ public final class TlsFailure {
           "decode_error", "error decoding message",
           "decrypt_error", "error decrypting message");
 
+  private static final String KEY_USAGE =
+      "tls: the key usage of the other side's certificate lacks digitalSignature; the next handshake accepts it";
+
   /// Maps Go's messages to those of the JDK, of BoringSSL and of Netty.
   private static final Map<String, List<String>> WORDS =
       Map.of(
+          KEY_USAGE,
+          List.of("KEY_USAGE_BIT_INCORRECT"),
           "tls: client didn't provide a certificate",
           List.of("Empty client certificate chain", "PEER_DID_NOT_RETURN_A_CERTIFICATE"),
           "tls: no cipher suite supported by both client and server",
@@ -53,6 +58,11 @@ public final class TlsFailure {
   /// Whether the other side left without a word.
   public static boolean isEnd(Throwable why) {
     return why instanceof ClosedChannelException;
+  }
+
+  /// Whether BoringSSL has refused a certificate that Go and the JDK accept.
+  public static boolean isAboutKeyUsage(Throwable why) {
+    return textOf(why).equals(KEY_USAGE);
   }
 
   public static boolean isOne(Throwable why) {

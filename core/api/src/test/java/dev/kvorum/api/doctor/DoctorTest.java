@@ -53,12 +53,13 @@ class DoctorTest {
     boolean allowsCommands;
     int initialMembers = 3;
     RecoveryFacts recovery = RecoveryFacts.NONE;
+    List<FailedReload> failedReloads = List.of();
 
     ExaminedMember build(int id) {
       MemberFacts facts =
           new MemberFacts(
               raft, space, history, syncs, backup, certificates, isDamaged, events, shortages, quotas, delays,
-              network, allowsCommands, initialMembers, recovery);
+              network, allowsCommands, initialMembers, recovery, failedReloads);
       boolean answers = isUp && !isEtcd;
       return new ExaminedMember(
           id, "m" + id, List.of("http://m" + id), isLearner, isReadReplica, isUp, answers ? facts : null);
@@ -628,5 +629,14 @@ class DoctorTest {
     leader.shortages = new Shortages(1, false, true);
     follower.shortages = new Shortages(1, true, false);
     assertFound("low-memory!", "disk-full", "low-memory");
+  }
+
+  @Test
+  void aFailedReloadIsCriticalIfItKeepsARevocationOutOfForce() {
+    leader.failedReloads = List.of(new FailedReload("cert-file", ""));
+    follower.failedReloads = List.of(new FailedReload("peer-crl-file", "x509: malformed crl"));
+    assertFound("reload-failed!", "reload-failed");
+    assertThat(findings().get(0).message())
+        .isEqualTo("Member m2 cannot reload peer-crl-file, and keeps the old content: x509: malformed crl");
   }
 }

@@ -28,6 +28,17 @@ public record LogRecord(ByteBuffer bytes) {
   private static final int HASHED_EVENTS_MAX = 256;
   private static final List<EntryType> TYPES = List.of(EntryType.NORMAL, EntryType.CONF_CHANGE);
 
+  static final int HEAD_BYTES = DATA;
+
+  /// No member accepts a request above 512 MiB.
+  private static final int DATA_BYTES_MAX = 513 << 20;
+
+  /// The size that the head at `position` gives its record; -1 unless that can be the record of entry `index`.
+  static int statedSize(ByteBuffer source, int position, long index) {
+    int bytes = source.getInt(position);
+    return source.getLong(position + INDEX) == index && bytes >= 0 && bytes <= DATA_BYTES_MAX ? DATA + bytes : -1;
+  }
+
   public static int sizeOf(Entry entry) {
     return DATA + entry.data().size();
   }

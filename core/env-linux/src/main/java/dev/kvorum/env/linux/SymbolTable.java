@@ -22,14 +22,12 @@ final class SymbolTable {
 
   private static final int SECTION_BYTES = 64;
   private static final int TYPE_AT = 4;
-  private static final int ADDRESS_AT = 16;
   private static final int OFFSET_AT = 24;
   private static final int SIZE_AT = 32;
   private static final int LINK_AT = 40;
   private static final int SHT_SYMTAB = 2;
 
   private static final int SYMBOL_BYTES = 24;
-  private static final int SECTION_INDEX_AT = 6;
   private static final int VALUE_AT = 8;
 
   private SymbolTable() {}
@@ -50,12 +48,6 @@ final class SymbolTable {
 
   private static long valueOf(String name, ByteBuffer file) throws IOException {
     return file.getLong(symbol(name, file) + VALUE_AT);
-  }
-
-  /// Where a function's code begins in the file, which is read as little-endian.
-  static int positionOf(String name, ByteBuffer file) throws IOException {
-    int section = section(file.getChar(symbol(name, file) + SECTION_INDEX_AT), file);
-    return (int) (valueOf(name, file) - file.getLong(section + ADDRESS_AT) + file.getLong(section + OFFSET_AT));
   }
 
   private static int symbol(String name, ByteBuffer file) throws IOException {

@@ -16,6 +16,7 @@ import dev.kvorum.env.World;
 import dev.kvorum.member.bootstrap.BackupAccess;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.state.StateInventory;
 import dev.kvorum.state.auth.AuthView;
@@ -69,7 +70,7 @@ public final class CommandService {
   }
 
   /// @param onUser hears the authenticated user
-  public void run(CommandRequest request, Caller caller, Consumer<String> onUser, Reply<CommandResponse> reply) {
+  public void run(CommandRequest request, Caller caller, Consumer<Login> onUser, Reply<CommandResponse> reply) {
     AuthView rights = own.data().rights();
     Loop worker = loop;
     if (worker == null) {

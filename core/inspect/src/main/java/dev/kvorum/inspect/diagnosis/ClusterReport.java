@@ -7,6 +7,7 @@ import dev.kvorum.api.doctor.ClusterFacts;
 import dev.kvorum.api.doctor.DelayFacts;
 import dev.kvorum.api.doctor.Doctor;
 import dev.kvorum.api.doctor.ExaminedMember;
+import dev.kvorum.api.doctor.FailedReload;
 import dev.kvorum.api.doctor.MemberFacts;
 import dev.kvorum.api.doctor.MemberLink;
 import dev.kvorum.api.doctor.NetworkFacts;
@@ -166,7 +167,10 @@ record ClusterReport(MemberView local, FactsSurvey.Result survey, boolean isRoot
         new NetworkFacts(
             told.getLinksList().stream().map(this::decode).toList(), told.getHeartbeatNanos(),
             told.getElectionNanos()),
-        told.getAllowsCommands(), told.getInitialMembers(), recoveryFacts(name, told));
+        told.getAllowsCommands(), told.getInitialMembers(), recoveryFacts(name, told),
+        told.getFailedReloadsList().stream()
+            .map(reload -> new FailedReload(reload.getSetting(), isRoot ? reload.getError() : ""))
+            .toList());
   }
 
   private static RecoveryFacts recoveryFacts(String name, PeerFacts told) {
@@ -216,6 +220,7 @@ record ClusterReport(MemberView local, FactsSurvey.Result survey, boolean isRoot
         .setIsReadReplica(member.isReadReplica())
         .setIsDamaged(facts.isDamaged())
         .setVersion(told.getVersion())
+        .setRelease(told.getRelease())
         .setLagEntries(cluster.lagEntries(facts))
         .setRevision(told.getRevision())
         .setDbBytes(told.getFileBytes())

@@ -38,14 +38,15 @@ public final class DiagnosisService {
   private final @Nullable ContinuousBackup backup;
 
   public DiagnosisService(
-      Inspection inspection, ActivityRecorder activity, CertificateSource certificates,
+      Inspection inspection, ActivityRecorder activity, String release, SecurityFiles files,
       @Nullable ContinuousBackup backup, @Nullable RecoveryView recovery) {
     this.inspection = inspection;
     this.local = inspection.local();
     this.clock = local.world().clock();
     this.sampler = new Sampler(local);
     this.backup = backup;
-    this.survey = new FactsSurvey(inspection, new LocalFacts(local, sampler, activity, certificates, backup, recovery));
+    this.survey =
+        new FactsSurvey(inspection, new LocalFacts(local, sampler, activity, release, files, backup, recovery));
     local.answer(
         TIMELINE, (query, reply) -> reply.complete(Timelines.of(sampler.readings(), sampler.nowMillis())));
   }

@@ -3,6 +3,7 @@ package dev.kvorum.inspect.diagnosis;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.doctor.Certificate;
 import dev.kvorum.api.doctor.DelayFacts;
+import dev.kvorum.api.doctor.FailedReload;
 import dev.kvorum.api.doctor.MemberFacts;
 import dev.kvorum.api.doctor.MemberFacts.Growth;
 import dev.kvorum.api.doctor.NetworkFacts;
@@ -33,28 +34,30 @@ final class LocalFacts {
   private final MemberView local;
   private final Sampler sampler;
   private final ActivityRecorder activity;
-  private final CertificateSource certificateSource;
+  private final String release;
+  private final SecurityFiles files;
   private final @Nullable ContinuousBackup backup;
   private final @Nullable RecoveryView recovery;
   private final long startedAtNanos;
 
   LocalFacts(
-      MemberView local, Sampler sampler, ActivityRecorder activity, CertificateSource certificates,
+      MemberView local, Sampler sampler, ActivityRecorder activity, String release, SecurityFiles files,
       @Nullable ContinuousBackup backup, @Nullable RecoveryView recovery) {
     this.local = local;
     this.sampler = sampler;
     this.activity = activity;
-    this.certificateSource = certificates;
+    this.release = release;
+    this.files = files;
     this.backup = backup;
     this.recovery = recovery;
     this.startedAtNanos = local.world().clock().nanos();
   }
 
   void tell(Reply<PeerFacts> reply) {
-    certificateSource.read(certificates -> tell(certificates, reply));
+    files.read(state -> tell(state, reply));
   }
 
-  private void tell(List<Certificate> certificates, Reply<PeerFacts> reply) {
+  private void tell(SecurityFiles.State state, Reply<PeerFacts> reply) {
     List<Reading> earlier = sampler.readings();
     Reading now;
     try {
@@ -68,6 +71,7 @@ final class LocalFacts {
             .setClusterId(local.clusterId())
             .setMemberId(local.memberId())
             .setVersion(local.config().serverVersion())
+            .setRelease(release)
             .setAllowsCommands(local.config().healing().allowsCommands())
             .setInitialMembers(local.config().cluster().initial().size())
             .setIsDamaged(local.needsReplacement());
@@ -82,7 +86,10 @@ final class LocalFacts {
     addRecovery(facts);
     local.quotas().status().forEach(status -> facts.addQuotas(QuotaReport.encode(status)));
     facts.setQuotaFileError(local.quotas().fileError());
-    for (Certificate certificate : certificates) {
+    for (FailedReload reload : state.failedReloads()) {
+      facts.addFailedReloadsBuilder().setSetting(reload.setting()).setError(reload.error());
+    }
+    for (Certificate certificate : state.certificates()) {
       facts.addCertificates(
           PeerCertificate.newBuilder()
               .setPurpose(certificate.purpose())

@@ -29,7 +29,7 @@ class ActivityRecorderTest {
 
   private void record(Object request, String client, long sentBytes, long nanos) {
     Caller caller =
-        new Caller(null, null, client, Runnable::run, Lifetime.ENDLESS, Login.NOBODY, new RequestTrace());
+        new Caller(null, null, null, client, Runnable::run, Lifetime.ENDLESS, Login.NOBODY, new RequestTrace());
     caller.trace().start(clock);
     clock.advance(nanos);
     recorder.record(new EndedRequest("etcdserverpb.KV/Put", request, caller, 10, sentBytes, "", clock.nanos()));
@@ -38,7 +38,7 @@ class ActivityRecorderTest {
   private Caller begin(String certificateName, String remote) {
     RequestTrace trace = new RequestTrace();
     trace.start(clock);
-    return new Caller(null, certificateName, remote, Runnable::run, Lifetime.ENDLESS, Login.NOBODY, trace);
+    return new Caller(null, certificateName, null, remote, Runnable::run, Lifetime.ENDLESS, Login.NOBODY, trace);
   }
 
   private void end(Caller caller) {

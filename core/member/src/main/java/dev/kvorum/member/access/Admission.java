@@ -5,11 +5,13 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Digests;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Login;
+import dev.kvorum.member.request.Reply;
 import dev.kvorum.state.auth.AuthView;
 import dev.kvorum.state.auth.PermissionCheck;
 import dev.kvorum.state.request.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -31,7 +33,9 @@ public final class Admission {
 
   private final Supplier<AuthView> rights;
   private final SimpleTokens tokens;
+  private final Credentials credentials;
   private final @Nullable SignedTokens signed;
+  private final @Nullable OutsideLogins outside;
   private final LongSupplier appliedIndex;
   private final BooleanSupplier hasLeader;
   private final News news;
@@ -46,13 +50,16 @@ public final class Admission {
   public Admission(
       Supplier<AuthView> rights,
       SimpleTokens tokens,
-      @Nullable SignedTokens signed,
+      Credentials credentials,
+      @Nullable OutsideLogins outside,
       LongSupplier appliedIndex,
       BooleanSupplier hasLeader,
       News news) {
     this.rights = rights;
     this.tokens = tokens;
-    this.signed = signed;
+    this.credentials = credentials;
+    this.signed = credentials.signed();
+    this.outside = outside;
     this.appliedIndex = appliedIndex;
     this.hasLeader = hasLeader;
     this.news = news;
@@ -100,10 +107,36 @@ public final class Admission {
     }
   }
 
+  /// Whether the password of a login is for [#admitLogin].
+  public boolean isOutsideToken(String password) {
+    return credentials.isOutsideToken(password);
+  }
+
+  /// Like [#admit], for a login with an outside token as its password.
+  ///
+  /// @param user whom the client expects to be; empty for any user
+  public void admitLogin(
+      String user, String token, Caller caller, Consumer<Caller> in, BiConsumer<Caller, EtcdException> refuse) {
+    Reply<Login> reply = Reply.of(login -> in.accept(caller.as(login)), why -> refuse.accept(caller, why));
+    Runnable decide =
+        () -> {
+          if (isOpen()) {
+            reply.refuse(EtcdException.of(EtcdError.AUTH_NOT_ENABLED));
+          } else {
+            Objects.requireNonNull(outside).byToken(token, user, caller, EtcdError.AUTH_FAILED, reply);
+          }
+        };
+    if (isOpen()) {
+      news.await(caller, decide, reply::refuse);
+    } else {
+      decide.run();
+    }
+  }
+
   /// Whether the token may come from a member that has already applied AuthEnable.
   private boolean showsNewerToken(Caller caller) {
     String token = tokenOf(caller);
-    if (token == null) {
+    if (token == null || credentials.isOutsideToken(token)) {
       return false;
     }
     if (signed == null) {
@@ -157,6 +190,16 @@ public final class Admission {
   /// Adds the login to `caller`. Without a token or certificate, the login is [Login#NOBODY].
   public void recognize(Caller caller, Consumer<Caller> known, Consumer<EtcdException> refuse) {
     String token = tokenOf(caller);
+    if (outside != null) {
+      Reply<Login> reply = Reply.of(login -> known.accept(caller.as(login)), refuse);
+      if (token == null && outside.tryCertificate(caller, reply)) {
+        return;
+      }
+      if (token != null && credentials.isOutsideToken(token)) {
+        outside.byToken(token, "", caller, EtcdError.INVALID_AUTH_TOKEN, reply);
+        return;
+      }
+    }
     if (token == null) {
       String name = caller.certificateName();
       known.accept(name == null ? caller : caller.as(new Login(name, 0)));

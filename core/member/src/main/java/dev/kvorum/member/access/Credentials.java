@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
 /// @param secrets the source of tokens; must be unpredictable
 /// @param signed null for simple tokens, which the members keep in memory
 /// @param tokenNanos how long an unused simple token stays valid
+/// @param outside null without `--auth-identity-file`
 public record Credentials(
-    Passwords passwords, RandomGenerator secrets, @Nullable SignedTokens signed, long tokenNanos) {
+    Passwords passwords, RandomGenerator secrets, @Nullable SignedTokens signed, long tokenNanos,
+    @Nullable OutsideIdentities outside) {
   private static final RandomGenerator NOBODY_DRAWS =
       () -> {
         throw Invariant.unreachable("a token is drawn where nobody signs in");
@@ -24,6 +26,19 @@ public record Credentials(
   /// For members without logins: everything except passwords works.
   public static final Credentials WITHOUT_PASSWORDS =
       new Credentials(new NoPasswords(), NOBODY_DRAWS, null, TimeUnit.MINUTES.toNanos(5));
+
+  public Credentials(Passwords passwords, RandomGenerator secrets, @Nullable SignedTokens signed, long tokenNanos) {
+    this(passwords, secrets, signed, tokenNanos, null);
+  }
+
+  /// Whether a token or a password is a JWT that only an outside issuer can have made. A password has at most 72 bytes.
+  public boolean isOutsideToken(String text) {
+    return outside != null
+        && text.length() > Passwords.BYTES_MAX
+        && text.startsWith("eyJ") // `{"` in Base64
+        && text.indexOf('.') != text.lastIndexOf('.')
+        && (signed == null || outside.ofVerifiedToken(text) != null || !signed.hasOwnClaims(text));
+  }
 
   private static final class NoPasswords implements Passwords {
     @Override

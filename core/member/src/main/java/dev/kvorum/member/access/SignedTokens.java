@@ -10,4 +10,9 @@ public interface SignedTokens {
 
   /// Null when the token is malformed, forged or expired.
   @Nullable Identity verify(String token);
+
+  /// Whether the token has the claims of etcd's tokens. Nothing is verified.
+  default boolean hasOwnClaims(String token) {
+    return true;
+  }
 }

@@ -5,6 +5,7 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.AuthenticateRequest;
 import dev.kvorum.member.access.Credentials;
+import dev.kvorum.member.access.Passwords;
 import dev.kvorum.member.access.SimpleTokens;
 import dev.kvorum.member.read.ReadIndex;
 import dev.kvorum.member.request.Caller;
@@ -31,9 +32,6 @@ public record AuthService(
     ReadIndex readIndex, Proposals proposals, Supplier<AuthView> rights, Credentials credentials,
     FairPasswords passwords, LongSupplier currentRevision, Headers headers) {
   private static final Logger LOG = LoggerFactory.getLogger(AuthService.class);
-
-  /// bcrypt ignores further bytes.
-  private static final int PASSWORD_BYTES_MAX = 72;
 
   /// Whether authentication is enabled. etcd proposes this request without authenticating it; Kvorum uses ReadIndex.
   public void status(AuthRequest.Status request, Caller caller, Reply<Encoded> reply) {
@@ -79,7 +77,7 @@ public record AuthService(
   }
 
   private void hash(String password, Caller caller, Consumer<String> hashed, Reply<Encoded> reply) {
-    if (password.getBytes(StandardCharsets.UTF_8).length > PASSWORD_BYTES_MAX) {
+    if (password.getBytes(StandardCharsets.UTF_8).length > Passwords.BYTES_MAX) {
       reply.refuse(EtcdException.of(EtcdError.PASSWORD_TOO_LONG));
       return;
     }
@@ -88,8 +86,16 @@ public record AuthService(
 
   // ---- Signing in ----
 
+  /// An outside token, which admission has verified, is its own session. So the session ends when that token does,
+  /// and the log has no entry that etcd would refuse.
   public void authenticate(AuthenticateRequest request, Caller caller, Reply<Encoded> reply) {
-    readIndex.await(caller, () -> checkPassword(request, caller, reply), reply::refuse);
+    if (caller.login().outside() == null) {
+      readIndex.await(caller, () -> checkPassword(request, caller, reply), reply::refuse);
+    } else {
+      Response session =
+          new Response.SignedIn(currentRevision.getAsLong(), caller.login().in(rights.get()), request.getPassword());
+      reply.complete(ResponseCodec.encode(session, headers.responder()));
+    }
   }
 
   private void checkPassword(AuthenticateRequest request, Caller caller, Reply<Encoded> reply) {

@@ -194,7 +194,7 @@ public final class ClusterService {
                     .setHeader(headers.at(0))
                     .addAllMembers(members.stream().map(ClusterService::encoded).toList())
                     .build());
-    if (isKnownByCertificate(caller)) {
+    if (isKnownOnlyHere(caller)) {
       leader.ask(
           caller, here -> checkPromotion(id, here), PromotionCheck.question(request), ClusterService::isFinal,
           thenPromote(id, promoted));
@@ -204,8 +204,10 @@ public final class ClusterService {
     }
   }
 
-  private static boolean isKnownByCertificate(Caller caller) {
-    return caller.token() == null && caller.certificateName() != null && !caller.login().equals(Login.NOBODY);
+  /// The leader sees no certificate, and may not know the issuer of an outside token.
+  private static boolean isKnownOnlyHere(Caller caller) {
+    return caller.login().outside() != null
+        || (caller.token() == null && caller.certificateName() != null && !caller.login().equals(Login.NOBODY));
   }
 
   private static boolean isFinal(EtcdException why) {

@@ -24,4 +24,7 @@ public interface StreamReply<T> {
   void complete();
 
   void refuse(EtcdException why);
+
+  /// Precedes the first answer of a method, and says who the caller is.
+  default void admitted(Login login) {}
 }

@@ -2,17 +2,21 @@ package dev.kvorum.member.rpc;
 
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.etcdserverpb.AuthenticateRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.member.access.Access;
 import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.host.AuditListener;
 import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.request.StreamReply;
 import dev.kvorum.member.watch.WatchHub;
 import dev.kvorum.member.watch.WatchSession;
 import java.io.IOException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// One method of the API: its name, request parser, access rule and handler. Every transport uses `call`, which
@@ -56,17 +60,20 @@ public sealed interface Rpc<Q> {
       Handler<Q> handler)
       implements Rpc<Q> {
     public void call(Q request, Caller caller, Reply<Encoded> reply) {
-      if (admission.needsNoLookAt(caller)) {
+      if (admission.needsNoLookAt(caller) && !(request instanceof AuthenticateRequest)) {
         answer(request, caller, reply); // the fast path, while authentication is disabled
+        return;
+      }
+      Consumer<Caller> in = known -> answer(request, known, reply);
+      BiConsumer<Caller, EtcdException> refuse =
+          (known, why) -> {
+            audit.refused(new AuditListener.Asked(name, request, known), why);
+            reply.refuse(why);
+          };
+      if (request instanceof AuthenticateRequest login && admission.isOutsideToken(login.getPassword())) {
+        admission.admitLogin(login.getName(), login.getPassword(), caller, in, refuse);
       } else {
-        admission.admit(
-            access.apply(request),
-            caller,
-            known -> answer(request, known, reply),
-            (known, why) -> {
-              audit.refused(new AuditListener.Asked(name, request, known), why);
-              reply.refuse(why);
-            });
+        admission.admit(access.apply(request), caller, in, refuse);
       }
     }
 
@@ -99,6 +106,7 @@ public sealed interface Rpc<Q> {
     }
 
     private void answer(Q request, Caller known, StreamReply<Encoded> reply) {
+      reply.admitted(known.login());
       if (audit == AuditListener.NONE) {
         handler.call(request, known, reply);
         return;
@@ -121,20 +129,20 @@ public sealed interface Rpc<Q> {
       return hub.openForClient(outlet);
     }
 
-    /// Asks `session` for a watcher, then runs `done`, at once or on the caller's loop.
-    public void create(WatchSession session, WatchCreateRequest request, Caller caller, Runnable done) {
+    /// Asks `session` for a watcher, then gives `done` the caller's login, at once or on the caller's loop.
+    public void create(WatchSession session, WatchCreateRequest request, Caller caller, Consumer<Login> done) {
       admission.admit(
           Access.BY_CONTENT,
           caller,
           known -> {
             AuditListener.Asked asked = new AuditListener.Asked(name, request, known);
             session.create(request, known.login(), forbidden -> audit.refused(asked, forbidden));
-            done.run();
+            done.accept(known.login());
           },
           (known, refusal) -> {
             audit.refused(new AuditListener.Asked(name, request, known), refusal);
             session.refuse(refusal);
-            done.run();
+            done.accept(known.login());
           });
     }
   }

@@ -14,7 +14,13 @@ public sealed interface Credentials {
   }
 
   /// Like [Password], but each login asks `source`, which may block.
-  record Supplied(Supplier<Password> source) implements Credentials {}
+  ///
+  /// @param isPolled whether calls also make the client ask `source`, and log in again if the result has changed
+  record Supplied(Supplier<Password> source, boolean isPolled) implements Credentials {
+    public Supplied(Supplier<Password> source) {
+      this(source, false);
+    }
+  }
 
   /// A token that was obtained elsewhere. It is sent unchanged.
   record Token(String token) implements Credentials {

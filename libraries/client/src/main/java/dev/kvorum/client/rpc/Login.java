@@ -23,6 +23,7 @@ final class Login {
   /// During the pause after a refusal, the source is asked this often for another password.
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final int FETCHES_MAX = 8;
+  private static final long REREAD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Cluster cluster;
   private final @Nullable Credentials credentials;
@@ -32,6 +33,7 @@ final class Login {
   private boolean asking;
   /// The calls of the source that have not returned.
   private int fetches;
+  private long fetchedNanos;
   private String lastFailure = "";
   private long timeoutSeconds = TIMEOUT_SECONDS_MIN;
 
@@ -41,12 +43,19 @@ final class Login {
     this.token = credentials instanceof Credentials.Token given ? given.token() : null;
   }
 
+  private boolean isPolled() {
+    return credentials instanceof Credentials.Supplied supplied && supplied.isPolled();
+  }
+
   private boolean hasPassword() {
     return credentials != null && !(credentials instanceof Credentials.Token);
   }
 
-  /// Empty when there is none.
+  /// For a new call. Empty when there is none.
   String token() {
+    if (token != null && !token.isEmpty() && isPolled() && System.nanoTime() - fetchedNanos >= REREAD_NANOS) {
+      begin(); // calls go on with the present token meanwhile
+    }
     return token == null ? "" : token;
   }
 
@@ -89,6 +98,7 @@ final class Login {
 
   /// The source is code of the application, so it runs without the lock, and may never return.
   private void fetch(Credentials.Supplied supplied) {
+    fetchedNanos = System.nanoTime();
     if (fetches == FETCHES_MAX) {
       sourceFailed(new TimeoutException("the earlier calls of the supplier have not returned"));
       return;
@@ -127,6 +137,10 @@ final class Login {
     Credentials.Password password = choice.next(supplied, System.nanoTime());
     if (password == null) {
       endAfter(POLL_NANOS);
+      return;
+    }
+    if (token != null && supplied.equals(choice.accepted())) { // a poll has found no change
+      endAfter(0);
       return;
     }
     ProtoWriter request = new ProtoWriter(64);

@@ -6,6 +6,7 @@ import java.util.Set;
 public final class FlagRules {
   private static final Set<String> OF_THE_PROCESS =
       Set.of("config-file", "help", "h", "version", "print-config", "memory-mlock", "warm-up-timeout", "enable-pprof");
+  private static final Set<String> UNAVAILABLE = Set.of("enable-ui", "cluster-commands", "auth-identity-file");
 
   private static final Set<String> OF_REMOTE_PEERS =
       Set.of("listen-peer-urls", "initial-advertise-peer-urls", "initial-cluster", "initial-cluster-state");
@@ -31,7 +32,7 @@ public final class FlagRules {
       throw new IllegalArgumentException(
           flag + " does not apply to an embedded member; configure the logger dev.kvorum in the application's logging");
     }
-    if (flag.contains("distributed-tracing") || flag.equals("enable-ui") || flag.equals("cluster-commands")) {
+    if (flag.contains("distributed-tracing") || UNAVAILABLE.contains(flag)) {
       throw new IllegalArgumentException(flag + " is not available in an embedded member");
     }
     if (OF_THE_PROCESS.contains(flag)) {

@@ -51,6 +51,9 @@ final class ConfigCheck {
     if (!values.fileName("quota-file").isEmpty()) {
       new QuotaFile(values.fileName("quota-file")).read();
     }
+    if (!values.fileName("auth-identity-file").isEmpty()) {
+      IdentityFile.read(values.fileName("auth-identity-file"));
+    }
   }
 
   private void urls() throws ValueException {

@@ -367,6 +367,10 @@ final class FlagTable {
             "Kind of tokens, and its options: simple, or jwt,sign-method=...,pub-key=...");
     add("bcrypt-cost", UINT, "10", "Cost factor of bcrypt for password hashes, 4 to 31.");
     add("auth-token-ttl", UINT, "300", "Seconds after which an unused simple token expires.").unit("seconds");
+    add("auth-identity-file", STRING, "",
+        "YAML file that maps the URIs of certificates and the tokens of outside issuers to users. It is reloaded"
+            + "\nwhen it changes. The same on all members.")
+        .own();
   }
 
   private void profilingMonitoring() {

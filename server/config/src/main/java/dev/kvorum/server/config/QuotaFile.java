@@ -1,5 +1,8 @@
 package dev.kvorum.server.config;
 
+import static dev.kvorum.server.config.StrictYaml.error;
+import static dev.kvorum.server.config.StrictYaml.requireKnown;
+
 import dev.kvorum.env.ByteSize;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.GoQuote;
@@ -7,7 +10,6 @@ import dev.kvorum.server.config.YamlNode.Field;
 import dev.kvorum.server.config.YamlNode.Mapping;
 import dev.kvorum.server.config.YamlNode.Scalar;
 import dev.kvorum.server.config.YamlNode.Sequence;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.ParseException;
 import java.util.ArrayList;
@@ -21,8 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the file of `--quota-file`, which `docs/operating/quotas.md` describes. One thread at a time.
 ///
-/// It is stricter than the configuration file: a misspelled or repeated key would silently lift a limit, so each is an
-/// error. So is an empty file, which an editor leaves for a moment when it saves.
+/// An empty file, which an editor leaves for a moment when it saves, is an error.
 public final class QuotaFile {
   /// Each quota has its own series in the metrics.
   static final int QUOTAS_MAX = 1_000;
@@ -31,7 +32,6 @@ public final class QuotaFile {
 
   private static final List<String> KEYS = List.of("prefix", "prefix-hex", "bytes", "keys", "history", "warn-only");
   private static final Pattern UNUSUAL = Pattern.compile("[\\p{Z}\\p{Cf}\\p{Pi}\\p{Pf}\"'`]|\\*$");
-  private static final String YAML_ERROR = "error converting YAML to JSON: yaml: ";
   private static final String FIRST_LINE = "begin the file with \"quotas:\", or write \"quotas: []\" for no quotas";
 
   private final Path file;
@@ -51,29 +51,19 @@ public final class QuotaFile {
   ///
   /// @throws ValueException with the file, the line and the remedy
   public List<Quota> read() throws ValueException {
-    if (Files.exists(file) && !Files.isRegularFile(file)) {
-      throw new ValueException("quota file " + file + ": it must be a regular file, because it is read repeatedly");
+    return StrictYaml.read("quota file", file, this::parseIfChanged);
+  }
+
+  private List<Quota> parseIfChanged(String text) throws ValueException {
+    if (!text.equals(lastText)) {
+      lastQuotas = parse(text);
+      lastText = text;
     }
-    try {
-      String text = ConfigText.read(file);
-      if (!text.equals(lastText)) {
-        lastQuotas = parse(text);
-        lastText = text;
-      }
-      return lastQuotas;
-    } catch (ValueException e) {
-      String opening = "^(open|read) " + Pattern.quote(file.toString()) + ": ";
-      String why = String.valueOf(e.getMessage()).replace(YAML_ERROR, "").replaceFirst(opening, "");
-      throw new ValueException("quota file " + file + ": " + why + (e.hint().isEmpty() ? "" : "; " + e.hint()));
-    }
+    return lastQuotas;
   }
 
   static List<Quota> parse(String text) throws ValueException {
-    List<Note> ignored = new ArrayList<>();
-    YamlNode root = YamlTree.parse(text, ignored);
-    if (!ignored.isEmpty()) {
-      throw ignoredPart(ignored.getFirst());
-    }
+    YamlNode root = StrictYaml.document(text, "quota");
     if (!(root instanceof Mapping top) || top.fields().isEmpty()) {
       int line = root == null ? 1 : root.line();
       String slip = YamlSlip.hint(text, line);
@@ -101,15 +91,6 @@ public final class QuotaFile {
     return List.copyOf(quotas);
   }
 
-  /// The notes of [YamlTree] are about a repeated key or a second document, and end with the line.
-  private static ValueException ignoredPart(Note note) {
-    List<Object> fields = note.fields();
-    int line = (Integer) fields.getLast();
-    return fields.getFirst().equals("key")
-        ? error(line, GoQuote.of(fields.get(1).toString()) + " is given twice", "begin each quota with \"- \"")
-        : error(line, "a second document", "put all quotas into one list");
-  }
-
   private static Quota quotaOf(YamlNode item) throws ValueException {
     if (!(item instanceof Mapping mapping)) {
       throw error(item.line(), "expected a quota", "write \"- prefix: /app/\", and below it \"bytes: 100Mi\"");
@@ -128,17 +109,6 @@ public final class QuotaFile {
     return new Quota(
         prefix, bytes == null ? -1 : size(bytes), keys == null ? -1 : whole("keys", keys), countsHistory,
         truth(mapping, "warn-only"));
-  }
-
-  private static void requireKnown(Mapping mapping, List<String> known) throws ValueException {
-    for (Map.Entry<String, Field> field : mapping.fields().entrySet()) {
-      if (!known.contains(field.getKey())) {
-        List<String> similar = SimilarNames.bySpelling(field.getKey(), known);
-        throw error(
-            field.getValue().line(), "unknown key " + GoQuote.of(field.getKey()),
-            similar.isEmpty() ? "expected " + String.join(", ", known) : "did you mean " + similar.getFirst() + "?");
-      }
-    }
   }
 
   /// Null if the key is absent.
@@ -219,9 +189,5 @@ public final class QuotaFile {
 
   private static ValueException invalid(String key, Scalar word, String hint) {
     return error(word.line(), "invalid value " + GoQuote.of(word.text()) + " for " + key, hint);
-  }
-
-  private static ValueException error(int line, String why, String hint) {
-    return new ValueException("line " + line + ": " + why, hint);
   }
 }

@@ -135,7 +135,9 @@ final class Resolution {
         limits(),
         compaction,
         security,
-        new Auth(values.text("auth-token"), values.number("bcrypt-cost"), orElse("auth-token-ttl", 300)),
+        new Auth(
+            values.text("auth-token"), values.number("bcrypt-cost"), orElse("auth-token-ttl", 300),
+            values.fileName("auth-identity-file")),
         LogSettings.read(values),
         LogSettings.audit(values),
         new Monitoring(

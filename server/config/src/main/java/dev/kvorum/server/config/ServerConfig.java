@@ -172,7 +172,8 @@ public record ServerConfig(
       List<String> hostWhitelist) {}
 
   /// @param token kind and options, such as `simple`; empty for no tokens
-  public record Auth(String token, long bcryptCost, long tokenTtlSeconds) {}
+  /// @param identityFile empty for no outside identities
+  public record Auth(String token, long bcryptCost, long tokenTtlSeconds, String identityFile) {}
 
   /// @param outputs files among them, for [GoPath]
   /// @param level `debug`, `info`, `warn`, `error`, `panic` or `fatal`

@@ -8,7 +8,7 @@ class FlagTableTest {
   @Test
   void allFlagsOfEtcdAndOurOwnAreThere() {
     assertThat(FlagTable.SERVER.all().stream().filter(flag -> !flag.isHidden()).map(Flag::name))
-        .hasSize(141)
+        .hasSize(142)
         .contains("print-config", "audit-log-path", "audit-log-rotation-config-json", "warm-up-timeout");
     assertThat(FlagTable.SERVER.all().stream().filter(Flag::isHidden)).hasSize(15 + RenamedFlags.ALL.size());
   }

@@ -95,6 +95,7 @@ declare namespace Api {
     client_urls?: string[];
     role?: 'LEADER' | 'LEARNER';
     version?: string;
+    release?: string;
     is_reachable?: boolean;
     is_damaged?: boolean;
     has_details?: boolean;

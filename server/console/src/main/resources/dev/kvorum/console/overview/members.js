@@ -97,6 +97,7 @@ export function membersCard(report) {
           memberName(report, member.id),
         ),
         div('muted small clip', member.client_urls?.[0] ?? 'Not started'),
+        member.release && div('muted small clip', `Kvorum ${member.release}`),
       ],
     },
     {

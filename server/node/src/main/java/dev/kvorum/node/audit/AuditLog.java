@@ -12,6 +12,7 @@ import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.metrics.Counter;
 import dev.kvorum.member.metrics.MetricsRegistry;
 import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.OutsideIdentity;
 import dev.kvorum.node.log.LineWriter;
 import dev.kvorum.node.log.RotatingFile;
 import dev.kvorum.node.log.Rotation;
@@ -89,6 +90,8 @@ public final class AuditLog implements AuditListener {
     StringBuilder line = begin();
     Caller caller = asked.caller();
     field(line, "user", caller.login().user());
+    OutsideIdentity outside = caller.login().outside();
+    field(line, "identity", outside == null ? "" : outside.name());
     String certificate = caller.certificateName();
     field(line, "certificate", certificate == null ? "" : certificate);
     field(line, "remote", caller.remote().replaceFirst("^/", ""));

@@ -13,6 +13,7 @@ import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.time.InstantSource;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,16 @@ record JwtTokens(
     } catch (IllegalArgumentException | IOException | GeneralSecurityException e) {
       LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to parse a JWT token");
       return null;
+    }
+  }
+
+  @Override
+  public boolean hasOwnClaims(String token) {
+    String[] parts = token.split("\\.", -1);
+    try {
+      return parts.length == PARTS && decoded(parts[1]).keySet().containsAll(List.of("username", "revision"));
+    } catch (IllegalArgumentException | IOException e) {
+      return false;
     }
   }
 

@@ -19,6 +19,11 @@ public interface Call extends RequestHeaders {
   /// The common name of the client's verified certificate, or null.
   @Nullable String certificateName();
 
+  /// The only URI among the alternative names of that certificate, or null.
+  default @Nullable String certificateUri() {
+    return null;
+  }
+
   CallLoop loop();
 
   /// The transport opens the account, charges requests to it while they arrive, and closes it before `onClosed`.

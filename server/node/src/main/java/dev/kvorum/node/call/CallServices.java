@@ -1,5 +1,6 @@
 package dev.kvorum.node.call;
 
+import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.request.RequestMemory;
 import java.util.function.BooleanSupplier;
 
@@ -11,6 +12,7 @@ import java.util.function.BooleanSupplier;
 record CallServices(
     BooleanSupplier hasLeader,
     BooleanSupplier isPlainLearner,
+    Admission admission,
     RpcMetrics metrics,
     CallTracer tracer,
     OpenStreams streams,

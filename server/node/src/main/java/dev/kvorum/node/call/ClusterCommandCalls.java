@@ -10,9 +10,9 @@ import dev.kvorum.api.clusterpb.CommandResponse;
 import dev.kvorum.healing.succession.CommandService;
 import dev.kvorum.member.host.AuditListener;
 import dev.kvorum.member.request.Caller;
-import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.Reply;
+import dev.kvorum.member.request.RequestTrace;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -46,9 +46,7 @@ public record ClusterCommandCalls(@Nullable CommandService commands, AuditListen
 
     CommandCall(Call call) {
       this.call = call;
-      this.caller =
-          new Caller(call.token(), call.certificateName(), call.remoteAddress(), call.loop())
-              .with(call.account().lifetime());
+      this.caller = ServedCall.callerOf(call, RequestTrace.NONE);
     }
 
     @Override
@@ -59,7 +57,7 @@ public record ClusterCommandCalls(@Nullable CommandService commands, AuditListen
         if (commands == null) {
           refuse(CommandService.notAllowed());
         } else {
-          commands.run(parsed, caller, user -> caller = caller.as(new Login(user, 0)), this);
+          commands.run(parsed, caller, login -> caller = caller.as(login), this);
         }
       } catch (InvalidProtocolBufferException e) {
         refuse(EtcdException.of(GrpcCode.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage()));

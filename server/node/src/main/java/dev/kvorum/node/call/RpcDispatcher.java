@@ -70,8 +70,9 @@ public final class RpcDispatcher implements CallHandler {
     ActivityRecorder recorder = Objects.requireNonNull(member.extension(InspectionServices.class)).recorder();
     this.services =
         new CallServices(
-            member::expectsLeader, member::isPlainLearner, metrics, tracer, new OpenStreams(limits.sendAway()),
-            new RunningCalls(), new RequestStats(clock, limits.slowNanos(), recorder),
+            member::expectsLeader, member::isPlainLearner, member.admission(), metrics, tracer,
+            new OpenStreams(limits.sendAway()), new RunningCalls(),
+            new RequestStats(clock, limits.slowNanos(), recorder),
             new RequestMemory(member.fairness(), member.config().requestTimeoutNanos()),
             limits.maxRequestBytes() + REQUEST_OVERHEAD_BYTES, limits.stallNanos());
     this.memory = member.memory();

@@ -10,10 +10,12 @@ import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.ClientId;
 import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.OutsideIdentity;
 import dev.kvorum.member.request.RequestTrace;
 import dev.kvorum.member.request.Resource;
 import dev.kvorum.member.watch.ResumingClient;
 import dev.kvorum.state.request.Request;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +45,7 @@ abstract class ServedCall<Q> implements CallListener {
   private @Nullable Object timed;
 
   private int timedBytes;
+  private boolean checksSession;
   private long responseBytes;
   private boolean halfClosed;
   private volatile boolean ended;
@@ -51,10 +54,13 @@ abstract class ServedCall<Q> implements CallListener {
     this.call = call;
     this.endpoint = endpoint;
     this.services = endpoint.services();
-    this.caller =
-        new Caller(
-            call.token(), call.certificateName(), call.remoteAddress(), call.loop(), call.account().lifetime(),
-            Login.NOBODY, new RequestTrace());
+    this.caller = callerOf(call, new RequestTrace());
+  }
+
+  static Caller callerOf(Call call, RequestTrace trace) {
+    return new Caller(
+        call.token(), call.certificateName(), call.certificateUri(), call.remoteAddress(), call.loop(),
+        call.account().lifetime(), Login.NOBODY, trace);
   }
 
   /// Starts to serve the call, unless the memory budget has no room for it.
@@ -185,6 +191,15 @@ abstract class ServedCall<Q> implements CallListener {
   final void admitStream() {
     checkMember(call.method().equals(SNAPSHOT));
     services.streams().add(this, call.requiresLeader());
+  }
+
+  /// Makes an endless stream end with the session of an outside identity.
+  final void followSession(Login login, Consumer<EtcdException> end) {
+    OutsideIdentity identity = login.outside();
+    if (identity != null && !checksSession && endpoint.method().isEndless()) {
+      checksSession = true;
+      new SessionCheck(services, caller, call.loop(), identity, end).start();
+    }
   }
 
   /// Checks a unary request.

@@ -2,6 +2,7 @@ package dev.kvorum.node.call;
 
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.StreamReply;
 import dev.kvorum.member.rpc.Rpc;
 import java.time.Duration;
@@ -47,6 +48,11 @@ final class ServerStreamCall<Q> extends SingleRequestCall<Q> implements StreamRe
     Q request = endpoint.parse(message);
     beginRequest(request, message.length);
     handler.call(request, caller, this);
+  }
+
+  @Override
+  public void admitted(Login login) {
+    call.loop().dispatch(() -> followSession(login, this::refuse));
   }
 
   @Override

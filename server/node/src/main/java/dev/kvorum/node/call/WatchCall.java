@@ -7,6 +7,7 @@ import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.env.Cancellable;
 import dev.kvorum.member.read.AnswerMemory;
+import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.Protection;
 import dev.kvorum.member.rpc.Rpc;
@@ -123,7 +124,7 @@ final class WatchCall extends ServedCall<WatchRequest> {
   private void create(WatchSession watches, WatchCreateRequest request, int retries) {
     if (watch.hub().hasRoomForWatcher(creates < EARLY_CREATES)) {
       creates++;
-      watch.create(watches, request, caller, () -> call.loop().dispatch(this::requestHandled));
+      watch.create(watches, request, caller, login -> call.loop().dispatch(() -> created(watches, login)));
     } else if (retries > 0) {
       if (retries == CREATE_RETRIES) {
         memory.count(Protection.WATCH_WAIT);
@@ -133,6 +134,11 @@ final class WatchCall extends ServedCall<WatchRequest> {
       memory.count(Protection.REFUSAL);
       watches.end(NO_MEMORY);
     }
+  }
+
+  private void created(WatchSession watches, Login login) {
+    followSession(login, watches::end);
+    requestHandled();
   }
 
   private void requestHandled() {

@@ -6,6 +6,9 @@ import dev.kvorum.env.Cancellable;
 import dev.kvorum.env.Clock;
 import dev.kvorum.inspect.activity.ActivityRecorder;
 import dev.kvorum.member.SteppedClock;
+import dev.kvorum.member.access.Admission;
+import dev.kvorum.member.access.Credentials;
+import dev.kvorum.member.access.SimpleTokens;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.MemoryBudget;
@@ -43,8 +46,14 @@ final class ScriptedCall implements Call, CallLoop {
   }
 
   static CallServices services(BooleanSupplier hasLeader, SendAway sendAway) {
+    Admission unused =
+        new Admission(
+            () -> {
+              throw new AssertionError("no scripted call logs in");
+            },
+            new SimpleTokens(STILL, 1), Credentials.WITHOUT_PASSWORDS, null, () -> 0, hasLeader, (_, _, _) -> {});
     return new CallServices(
-        hasLeader, () -> false, new RpcMetrics(new EtcdMetrics(), false, STILL::nanos), CallTracer.NONE,
+        hasLeader, () -> false, unused, new RpcMetrics(new EtcdMetrics(), false, STILL::nanos), CallTracer.NONE,
         new OpenStreams(sendAway), new RunningCalls(),
         new RequestStats(STILL, 1, new ActivityRecorder(STILL, Runnable::run, 1, () -> 0)),
         new RequestMemory(new Fairness(true, STILL, new MemoryBudget(1)), Long.MAX_VALUE), 100, 1);

@@ -66,7 +66,12 @@ public final class GrpcCall implements Call {
 
   @Override
   public @Nullable String certificateName() {
-    return client.certificateName();
+    return client.certificate().name();
+  }
+
+  @Override
+  public @Nullable String certificateUri() {
+    return client.certificate().uri();
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpExchange;
 import dev.kvorum.server.http.HttpHandler;
 import dev.kvorum.server.http.WebSockets;
+import dev.kvorum.server.tls.ClientCertificate;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,7 @@ public record Gateway(RpcDispatcher calls, BooleanSupplier usersSignIn, HttpHand
       exchange.answer(HttpAnswer.redirect(ROOT, exchange.query().isGet()));
     } else if (!path.startsWith(ROOT)) {
       others.handle(exchange);
-    } else if (exchange.certificateName() != null && usersSignIn.getAsBoolean()) {
+    } else if (exchange.certificate().name() != null && usersSignIn.getAsBoolean()) {
       // the request would run as a different user than the client expects
       exchange.answer(HttpAnswer.error(400, NAME_IGNORED));
     } else {
@@ -42,17 +43,17 @@ public record Gateway(RpcDispatcher calls, BooleanSupplier usersSignIn, HttpHand
   ///
   /// @param route the part of the path after `/v3/`
   public void serveConsole(HttpExchange exchange, String route) {
-    new WebSockets(one -> serve(one, ROOT + route, one.certificateName())).handle(exchange);
+    new WebSockets(one -> serve(one, ROOT + route, one.certificate())).handle(exchange);
   }
 
-  private void serve(HttpExchange exchange, String path, @Nullable String certificateName) {
+  private void serve(HttpExchange exchange, String path, @Nullable ClientCertificate certificate) {
     Route route = Route.byPath().get(path);
     if (route == null) {
       exchange.answer(GatewayAnswers.refusal(GrpcCode.NOT_FOUND, "Not Found"));
     } else if (!exchange.query().method().equals("POST")) {
       exchange.answer(GatewayAnswers.refusal(GrpcCode.UNIMPLEMENTED, "Method Not Allowed"));
     } else {
-      new GatewayCall(exchange, route, calls, certificateName).begin();
+      new GatewayCall(exchange, route, calls, certificate).begin();
     }
   }
 }

@@ -15,6 +15,7 @@ import dev.kvorum.server.http.HttpExchange;
 import dev.kvorum.server.net.NettyCallLoop;
 import dev.kvorum.server.net.RemoteAddress;
 import dev.kvorum.server.net.SpilledRequest;
+import dev.kvorum.server.tls.ClientCertificate;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.concurrent.EventExecutor;
@@ -35,7 +36,7 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
   private final HttpExchange exchange;
   private final RpcDispatcher dispatcher;
   private final RpcMethod method;
-  private final @Nullable String certificateName;
+  private final @Nullable ClientCertificate certificate;
   private final NettyCallLoop loop;
   private final CallAccount account;
   private final GatewayRequests requests;
@@ -47,11 +48,11 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
   private boolean responseTooLarge;
   private volatile boolean ended;
 
-  /// @param certificateName null if no certificate identifies the user
-  GatewayCall(HttpExchange exchange, Route route, RpcDispatcher dispatcher, @Nullable String certificateName) {
+  /// @param certificate null if no certificate identifies the user
+  GatewayCall(HttpExchange exchange, Route route, RpcDispatcher dispatcher, @Nullable ClientCertificate certificate) {
     this.exchange = exchange;
     this.dispatcher = dispatcher;
-    this.certificateName = certificateName;
+    this.certificate = certificate;
     this.method = Objects.requireNonNull(dispatcher.method(route.method()), route.method());
     this.loop = new NettyCallLoop((EventExecutor) exchange.query().home());
     this.account = new CallAccount(dispatcher.memory(), 0, method.hasResponseStream() ? 1 : 3); // with its JSON
@@ -234,7 +235,12 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
 
   @Override
   public @Nullable String certificateName() {
-    return certificateName;
+    return certificate == null ? null : certificate.name();
+  }
+
+  @Override
+  public @Nullable String certificateUri() {
+    return certificate == null ? null : certificate.uri();
   }
 
   @Override

@@ -16,7 +16,6 @@ import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /// A request being answered on its connection.
 final class Exchange implements HttpExchange {
@@ -58,8 +57,13 @@ final class Exchange implements HttpExchange {
   }
 
   @Override
-  public @Nullable String certificateName() {
-    return ClientCertificate.nameOf(channel);
+  public ClientCertificate certificate() {
+    return ClientCertificate.of(channel);
+  }
+
+  @Override
+  public boolean hasCertificate() {
+    return ClientCertificate.isShown(channel);
   }
 
   @Override

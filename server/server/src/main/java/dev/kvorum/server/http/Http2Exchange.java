@@ -106,8 +106,13 @@ final class Http2Exchange implements HttpExchange, StreamListener {
   }
 
   @Override
-  public @Nullable String certificateName() {
-    return ClientCertificate.nameOf(channel);
+  public ClientCertificate certificate() {
+    return ClientCertificate.of(channel);
+  }
+
+  @Override
+  public boolean hasCertificate() {
+    return ClientCertificate.isShown(channel);
   }
 
   @Override

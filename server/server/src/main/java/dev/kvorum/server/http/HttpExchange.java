@@ -2,10 +2,10 @@ package dev.kvorum.server.http;
 
 import dev.kvorum.node.call.CallAccount;
 import dev.kvorum.server.net.SpilledRequest;
+import dev.kvorum.server.tls.ClientCertificate;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.net.SocketAddress;
-import org.jspecify.annotations.Nullable;
 
 /// One request and its response. Both can be streamed, for peer streams and database transfers.
 ///
@@ -18,8 +18,10 @@ public interface HttpExchange {
   /// Whether it came over TLS.
   boolean isSecure();
 
-  /// The common name of the client certificate; null when there is none, or certificate authentication is off.
-  @Nullable String certificateName();
+  ClientCertificate certificate();
+
+  /// Whether the client has shown a certificate that the port has verified.
+  boolean hasCertificate();
 
   /// Starts to deliver the request body. Call it at most once. Otherwise the body is discarded.
   void read(BodyReader reader);

@@ -50,11 +50,6 @@ public final class HttpRoutes implements HttpHandler {
     }
   }
 
-  /// The same routes without `/debug/`, for a metrics port.
-  public HttpHandler withoutDebugPages() {
-    return this::answer;
-  }
-
   private void answer(HttpExchange exchange) {
     HttpQuery query = exchange.query();
     Consumer<HttpAnswer> reply = exchange::answer;

@@ -334,7 +334,12 @@ public final class PeerClient implements AutoCloseable {
       connection = connected;
       restartHandshakeDeadline();
       // A handshake that has not begun does not notice the end. One that has begun reports first, and knows the cause.
-      Runnable lost = () -> fail(TlsFailure.of(new ClosedChannelException()));
+      Runnable lost =
+          () -> {
+            if (connection == connected) {
+              fail(TlsFailure.of(new ClosedChannelException()));
+            }
+          };
       channel
           .closeFuture()
           .addListener(
@@ -369,10 +374,21 @@ public final class PeerClient implements AutoCloseable {
                 if (shaken.isSuccess()) {
                   turns().succeeded(handshake, System.nanoTime() - begunNanos);
                   send(connected);
+                } else if (!over && TlsFailure.isAboutKeyUsage(shaken.cause())) {
+                  dialAgain();
                 } else {
                   fail(TlsFailure.of(shaken.cause()));
                 }
               });
+    }
+
+    /// The next handshake uses a library that accepts the member's certificate. A start would end at this failure, and
+    /// so would each later start.
+    private void dialAgain() {
+      connection = null;
+      turns().failed(handshake);
+      restartHandshakeDeadline();
+      dial(request.member());
     }
 
     private void send(PeerConnection to) {

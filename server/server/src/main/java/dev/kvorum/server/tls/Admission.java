@@ -146,6 +146,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
       }
     } catch (IOException | RuntimeException | OutOfMemoryError e) { // direct memory has a limit of its own
       failure = e;
+      entrance.handshakeFailed(connection, e);
     }
     Step step = new Step(input, output, failure);
     connection.eventLoop().execute(() -> endStep(context, step));
@@ -200,9 +201,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
       letIn(context);
       return;
     }
-    if (entrance.options().signsIn()) {
-      ClientCertificate.note(connection, shown);
-    }
+    ClientCertificate.note(connection, shown, entrance.options().signsIn());
     if (!entrance.options().atHome() || !(connection.remoteAddress() instanceof InetSocketAddress from)) {
       letIn(context); // a unix socket has no address to check
       return;

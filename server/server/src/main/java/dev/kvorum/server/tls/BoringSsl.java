@@ -25,14 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// TLS by BoringSSL, through Netty's `tcnative`. The JDK's TLS is fast only after the optimizing compiler has worked on
 /// it, which takes a cold member seconds and never happens in a small one.
 final class BoringSsl {
-  /// What Go accepts as a peer's signature, by the numbers of RFC 8446, section 4.2.3. BoringSSL's default lacks ECDSA
-  /// with P-521, which `--auto-tls` uses, and Ed25519.
-  private static final short[] SIGNATURES = {
-    0x0804, 0x0403, 0x0807, 0x0805, 0x0806, 0x0401, 0x0501, 0x0601, 0x0503, 0x0603, 0x0201, 0x0203
-  };
+  /// They set the [SignatureScheme]s. `tcnative` contains these functions of BoringSSL's API, but has no bindings.
+  private static final String SET_ACCEPTED = "SSL_CTX_set_verify_algorithm_prefs";
 
-  /// Sets those. `tcnative` contains this function of BoringSSL's API, but has no binding for it.
-  private static final String SET_SIGNATURES = "SSL_CTX_set_verify_algorithm_prefs";
+  private static final String SET_SIGNING = "SSL_CTX_set_signing_algorithm_prefs";
 
   // Results of a verification. BoringSSL sends the alerts "expired", "unknown CA" and "bad certificate" for them.
   private static final int X509_V_ERR_CERT_HAS_EXPIRED = 10;
@@ -47,10 +43,12 @@ final class BoringSsl {
 
   private static @Nullable BoringSsl loaded;
 
-  private final Linux.ArrayFunction setSignatures;
+  private final Linux.ArrayFunction setAccepted;
+  private final Linux.ArrayFunction setSigning;
 
-  private BoringSsl(Linux.ArrayFunction setSignatures) {
-    this.setSignatures = setSignatures;
+  private BoringSsl(Linux.ArrayFunction setAccepted, Linux.ArrayFunction setSigning) {
+    this.setAccepted = setAccepted;
+    this.setSigning = setSigning;
   }
 
   /// Loads the library from a directory in `java.library.path`, unless it is loaded.
@@ -67,7 +65,7 @@ final class BoringSsl {
       if (!OpenSsl.isAvailable()) {
         throw new IOException(String.valueOf(OpenSsl.unavailabilityCause()));
       }
-      loaded = new BoringSsl(linux.findFunction(file(), SET_SIGNATURES));
+      loaded = new BoringSsl(linux.findFunction(file(), SET_ACCEPTED), linux.findFunction(file(), SET_SIGNING));
     }
     return loaded;
   }
@@ -92,7 +90,8 @@ final class BoringSsl {
     // Without a trust manager, Netty would load the system's trust store.
     builder.trustManager((verifier == null ? UNUSED : verifier).refusingWith(BoringSsl::withAlert));
     OpenSslContext context = (OpenSslContext) builder.sslProvider(SslProvider.OPENSSL).build();
-    if (setSignatures.call(context.sslCtxPointer(), SIGNATURES) != 1) {
+    if (setAccepted.call(context.sslCtxPointer(), SignatureScheme.numbers()) != 1
+        || setSigning.call(context.sslCtxPointer(), SignatureScheme.numbers()) != 1) {
       throw new IOException("tls: BoringSSL refuses the signature algorithms");
     }
     // As in Go, sessions are resumed from tickets, which take no memory here.

@@ -4,20 +4,32 @@ import dev.kvorum.api.tls.SubjectNames;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import java.security.cert.X509Certificate;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What is known, through the life of a connection, of the certificate that its client has proven to own.
-public final class ClientCertificate {
-  private static final AttributeKey<String> NAME = AttributeKey.valueOf("dev.kvorum.certificateName");
+/// The certificate that the client of a connection has proven to own. Both names are null without
+/// `--client-cert-auth`.
+///
+/// @param name the common name; null if it has none
+/// @param uri the alternative name that is a URI, such as a SPIFFE ID; null unless it has exactly one
+public record ClientCertificate(@Nullable String name, @Nullable String uri) {
+  private static final AttributeKey<ClientCertificate> KEY = AttributeKey.valueOf("dev.kvorum.clientCertificate");
+  private static final ClientCertificate NAMELESS = new ClientCertificate(null, null);
 
-  private ClientCertificate() {}
-
-  static void note(Channel connection, X509Certificate certificate) {
-    connection.attr(NAME).set(SubjectNames.commonName(certificate));
+  /// @param signsIn whether its names identify a user
+  static void note(Channel connection, X509Certificate certificate, boolean signsIn) {
+    connection
+        .attr(KEY)
+        .set(signsIn ? new ClientCertificate(SubjectNames.commonName(certificate), SubjectNames.uri(certificate))
+            : NAMELESS);
   }
 
-  /// The common name; null without a certificate, or without `--client-cert-auth`.
-  public static @Nullable String nameOf(Channel connection) {
-    return connection.attr(NAME).get();
+  /// Without names if the client has shown no certificate.
+  public static ClientCertificate of(Channel connection) {
+    return Objects.requireNonNullElse(connection.attr(KEY).get(), NAMELESS);
+  }
+
+  public static boolean isShown(Channel connection) {
+    return connection.attr(KEY).get() != null;
   }
 }

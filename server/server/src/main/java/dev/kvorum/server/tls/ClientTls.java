@@ -28,7 +28,7 @@ public final class ClientTls {
   private final TlsContexts contexts;
   private final String serverName;
   private final Handshakes handshakes;
-  private final ContextCache cache = new ContextCache();
+  private final ContextCache cache;
 
   /// @param files null for no client certificate; if they name no CAs, the system's CAs are trusted
   /// @param rules which etcd also applies to server certificates
@@ -42,6 +42,7 @@ public final class ClientTls {
     this.files = files;
     this.rules = rules;
     this.contexts = contexts;
+    this.cache = new ContextCache(contexts.fallback());
     this.serverName = serverName;
     this.handshakes = handshakes;
   }
@@ -57,7 +58,7 @@ public final class ClientTls {
         () -> {
           try {
             SslHandler tls = handler(connection, host, thread);
-            connection.eventLoop().execute(() -> shake(connection, tls, secured));
+            connection.eventLoop().execute(() -> shake(connection, host, tls, secured));
           } catch (IOException | RuntimeException e) {
             secured.tryFailure(e);
           }
@@ -67,7 +68,7 @@ public final class ClientTls {
 
   private SslHandler handler(Channel connection, String host, Executor thread) throws IOException {
     String name = serverName.isEmpty() ? host : serverName;
-    return naming(name, current().newHandler(connection.alloc(), name, -1, thread));
+    return naming(name, current(host).newHandler(connection.alloc(), name, -1, thread));
   }
 
   /// Makes `tls` send the [ServerName] of `host`.
@@ -78,7 +79,7 @@ public final class ClientTls {
     return tls;
   }
 
-  private static void shake(Channel connection, SslHandler tls, Promise<Channel> secured) {
+  private void shake(Channel connection, String host, SslHandler tls, Promise<Channel> secured) {
     tls.setHandshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
     connection.pipeline().addFirst(tls);
     tls.handshakeFuture()
@@ -87,33 +88,36 @@ public final class ClientTls {
               if (done.isSuccess()) {
                 secured.trySuccess(connection);
               } else {
+                contexts.fallback().handshakeFailed(host, done.cause());
                 secured.tryFailure(done.cause());
               }
             });
   }
 
-  private SslContext current() throws IOException {
+  private SslContext current(String host) throws IOException {
     if (files == null) {
       Authorities machines = Authorities.ofSystem();
-      return cache.get(List.of(machines), () -> make(null, machines));
+      return cache.get(host, List.of(machines), needsJdk -> make(null, machines, needsJdk));
     }
     Identity shown = files.shownToServers().get();
     if (files.selfSigned()) {
-      return cache.get(List.of(shown), () -> make(shown, null));
+      return cache.get(host, List.of(shown), needsJdk -> make(shown, null, needsJdk));
     }
     Authorities trusted = files.trusted() == null ? Authorities.ofSystem() : files.trusted().get();
-    return cache.get(List.of(shown, trusted), () -> make(shown, trusted));
+    return cache.get(host, List.of(shown, trusted), needsJdk -> make(shown, trusted, needsJdk));
   }
 
   /// @param trusted null to accept any certificate, as self-signed members need
-  private SslContext make(@Nullable Identity shown, @Nullable Authorities trusted) throws IOException {
+  private SslContext make(@Nullable Identity shown, @Nullable Authorities trusted, boolean needsJdk)
+      throws IOException {
     Verifier.Rule rule = trusted == null ? (chain, host) -> {} : (chain, host) -> check(chain, host, trusted);
-    return contexts.forClient(shown, new Verifier(rule));
+    return contexts.forClient(shown, new Verifier(rule), needsJdk);
   }
 
   private void check(List<X509Certificate> chain, @Nullable String host, Authorities trusted)
       throws CertificateException {
     trusted.checkServer(chain, host);
     rules.check(chain.getFirst());
+    contexts.fallback().accepted(chain.getFirst());
   }
 }

@@ -1,11 +1,11 @@
 package dev.kvorum.server.tls;
 
 import dev.kvorum.api.doctor.Certificate;
-import dev.kvorum.inspect.diagnosis.CertificateSource;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.ServerConfig.Listeners;
 import dev.kvorum.server.config.ServerConfig.Tls;
+import dev.kvorum.server.metrics.Reloadable;
 import dev.kvorum.server.net.Entrance;
 import dev.kvorum.server.tls.TlsEntrance.Options;
 import java.io.IOException;
@@ -13,8 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -126,15 +124,15 @@ public final class MemberTls {
     return new TlsEntrance(server, handshakes, new Options(endpoint, plainToo, atHome, tls.clientCertAuth()));
   }
 
-  /// The certificates whose expiry would break connections.
-  public CertificateSource certificates(Executor workers, ScheduledExecutorService timer) {
-    return ofClients == null && ofPeers == null
-        ? CertificateSource.NONE
-        : new MemberCertificates(this::readCertificates, workers, timer);
+  public List<Reloadable> reloadables() {
+    List<Reloadable> all = new ArrayList<>(ofClients == null ? List.of() : ofClients.reloadables(false));
+    all.addAll(ofPeers == null ? List.of() : ofPeers.reloadables(true));
+    return all;
   }
 
-  /// With auto TLS, peers do not verify each other.
-  private List<Certificate> readCertificates() {
+  /// The certificates whose expiry would break connections. With auto TLS, peers do not verify each other. May read
+  /// files.
+  public List<Certificate> certificates() {
     List<Certificate> all = new ArrayList<>();
     if (ofClients != null) {
       all.addAll(ofClients.certificates(config.security().client(), Certificate.SERVER, "client CA certificate"));

@@ -15,6 +15,8 @@ public final class ProcessTls {
     System.setProperty("jdk.tls.server.disableExtensions", "server_name");
     // The JDK then answers a renegotiation with an alert, as Go does. Otherwise Admission closes the connection.
     System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+    // Go limits only the size of a chain, and verifies at most 100 signatures.
+    System.getProperties().putIfAbsent("jdk.tls.server.maxInboundCertificateChainLength", "100");
     ownsProcess = true;
   }
 

@@ -34,21 +34,27 @@ record Protocols(List<String> versions, List<String> suites) {
 
   /// @throws IOException when none of the ciphers that were named can be had
   static Protocols of(Security security) throws IOException {
+    boolean hasTls13 = !security.tlsMax().equals("TLS1.2");
+    List<String> suites = new ArrayList<>(hasTls13 ? NEWEST : List.of());
     List<String> versions = new ArrayList<>();
     if (!security.tlsMin().equals("TLS1.3")) {
-      versions.add(TLS12);
+      List<String> older = security.cipherSuites().isEmpty() ? USUAL : available(security.cipherSuites());
+      if (!older.isEmpty()) {
+        versions.add(TLS12);
+        suites.addAll(older);
+      } else if (hasTls13) { // with an empty list, BoringSSL would use its default suites
+        LOG.warn("none of --cipher-suites can be used with TLS 1.2, so only TLS 1.3 is offered");
+      } else {
+        throw new IOException("tls: none of --cipher-suites can be used with TLS 1.2");
+      }
     }
-    if (!security.tlsMax().equals("TLS1.2")) {
+    if (hasTls13) {
       versions.add(TLS13);
-    }
-    List<String> suites = new ArrayList<>(versions.contains(TLS13) ? NEWEST : List.of());
-    if (versions.contains(TLS12)) {
-      suites.addAll(security.cipherSuites().isEmpty() ? USUAL : available(security.cipherSuites(), versions));
     }
     return new Protocols(versions, suites);
   }
 
-  private static List<String> available(List<String> named, List<String> versions) throws IOException {
+  private static List<String> available(List<String> named) throws IOException {
     Set<String> known = Set.of(theJdks());
     List<String> available = new ArrayList<>();
     for (String name : named) {
@@ -60,9 +66,6 @@ record Protocols(List<String> versions, List<String> suites) {
       }
     }
     available.removeAll(NEWEST);
-    if (available.isEmpty() && !versions.contains(TLS13)) {
-      throw new IOException("tls: none of --cipher-suites can be used with TLS 1.2");
-    }
     return available;
   }
 

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Files are replaced one by one, so they can be inconsistent for a moment. Invalid content is logged once, and the
 /// last valid value stays in use.
-final class ReloadedFiles<T> {
+final class ReloadedFiles<T> implements Supplier<T> {
   private static final Logger LOG = LoggerFactory.getLogger(ReloadedFiles.class);
 
   /// Within one tick of its clock a file system gives two writes the same time. What was read so soon after a write is
@@ -58,13 +59,20 @@ final class ReloadedFiles<T> {
   }
 
   /// May read files, if they have changed.
-  T current() {
+  @Override
+  public T get() {
     Reading<T> known = last;
     try {
       return stamps().equals(known.stamps) ? known.value : again();
     } catch (IOException e) {
       return again();
     }
+  }
+
+  /// Why the files cannot be used as they are now; empty if they can. May read files, if they have changed.
+  String error() {
+    get();
+    return last.complaint;
   }
 
   private synchronized T again() {

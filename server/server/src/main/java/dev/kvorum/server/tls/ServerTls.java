@@ -24,7 +24,7 @@ final class ServerTls {
   private final ClientRules rules;
   private final TlsContexts contexts;
   private final List<String> applications;
-  private final ContextCache cache = new ContextCache();
+  private final ContextCache cache;
   /// That of the newest context. Null if the port asks for no certificate.
   private volatile @Nullable Verifier verifier;
 
@@ -33,15 +33,20 @@ final class ServerTls {
     this.files = files;
     this.rules = rules;
     this.contexts = contexts;
+    this.cache = new ContextCache(contexts.fallback());
     this.applications = List.copyOf(applications);
   }
 
-  /// For the next handshake. May read files, when they have changed.
-  SslContext current() throws IOException {
+  KeyUsageFallback fallback() {
+    return contexts.fallback();
+  }
+
+  /// For the next handshake with a client on `host`. May read files, when they have changed.
+  SslContext current(String host) throws IOException {
     Identity shown = files.shown().get();
     Authorities trusted = files.trusted() == null ? null : files.trusted().get();
     RevokedSerials revoked = files.revoked() == null ? null : files.revoked().get();
-    return cache.get(Arrays.asList(shown, trusted, revoked), () -> make(shown, trusted, revoked));
+    return cache.get(host, Arrays.asList(shown, trusted, revoked), needsJdk -> make(shown, trusted, revoked, needsJdk));
   }
 
   /// Checks the client of a complete handshake, unless the engine has done so. An engine resumes a session without a
@@ -58,10 +63,11 @@ final class ServerTls {
     }
   }
 
-  private SslContext make(Identity shown, @Nullable Authorities trusted, @Nullable RevokedSerials revoked)
+  private SslContext make(
+      Identity shown, @Nullable Authorities trusted, @Nullable RevokedSerials revoked, boolean needsJdk)
       throws IOException {
     if (trusted == null) {
-      return contexts.forServer(shown, null, alpn());
+      return contexts.forServer(shown, null, alpn(), needsJdk);
     }
     Verifier.Rule rule = new LastAcceptedChain((chain, host) -> check(chain, trusted, revoked), InstantSource.system());
     Verifier.Rule noted =
@@ -71,7 +77,7 @@ final class ServerTls {
         };
     Verifier made = new Verifier(noted, trusted.certificates());
     verifier = made;
-    return contexts.forServer(shown, made, alpn());
+    return contexts.forServer(shown, made, alpn(), needsJdk);
   }
 
   private void check(List<X509Certificate> chain, Authorities trusted, @Nullable RevokedSerials revoked)
@@ -81,6 +87,7 @@ final class ServerTls {
     if (revoked != null) {
       revoked.check(chain);
     }
+    fallback().accepted(chain.getFirst());
   }
 
   private ApplicationProtocolConfig alpn() {

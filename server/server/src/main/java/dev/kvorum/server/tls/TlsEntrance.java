@@ -6,6 +6,7 @@ import dev.kvorum.server.net.Entrance;
 import dev.kvorum.server.net.RemoteAddress;
 import io.netty.channel.Channel;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +24,7 @@ final class TlsEntrance implements Entrance {
   /// @param endpoint the name in the log, `client` or `peer`
   /// @param plainToo also accept connections without TLS
   /// @param atHome a client certificate must be valid for the client's address
-  /// @param signsIn a client certificate's common name authenticates the user
+  /// @param signsIn a client certificate authenticates the user
   record Options(String endpoint, boolean plainToo, boolean atHome, boolean signsIn) {}
 
   TlsEntrance(ServerTls tls, Handshakes handshakes, Options options) {
@@ -47,7 +48,17 @@ final class TlsEntrance implements Entrance {
 
   /// May read files.
   ServerHandshake newHandshake(Channel connection) throws IOException {
-    return new ServerHandshake(tls.current().newEngine(connection.alloc()));
+    return new ServerHandshake(tls.current(hostOf(connection)).newEngine(connection.alloc()));
+  }
+
+  /// See [KeyUsageFallback#handshakeFailed].
+  void handshakeFailed(Channel connection, Throwable why) {
+    tls.fallback().handshakeFailed(hostOf(connection), why);
+  }
+
+  /// Empty for a unix socket.
+  private static String hostOf(Channel connection) {
+    return connection.remoteAddress() instanceof InetSocketAddress from ? from.getAddress().getHostAddress() : "";
   }
 
   /// See [ServerTls#checkClient].

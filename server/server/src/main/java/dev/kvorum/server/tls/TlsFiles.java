@@ -6,6 +6,7 @@ import dev.kvorum.api.tls.Identity;
 import dev.kvorum.server.config.GoPath;
 import dev.kvorum.server.config.ServerConfig.Tls;
 import dev.kvorum.server.config.ValueException;
+import dev.kvorum.server.metrics.Reloadable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The TLS files of one kind of port. Each supplier may read its files again when they have changed.
+/// The TLS files of one kind of port. Each part may read its files again when they have changed.
 ///
 /// @param shown the certificate for incoming connections
 /// @param shownToServers the certificate for outgoing connections
@@ -25,30 +26,46 @@ import org.slf4j.LoggerFactory;
 /// @param revoked null when there is no revocation list
 /// @param selfSigned whether the members use self-signed certificates
 record TlsFiles(
-    Supplier<Identity> shown,
-    Supplier<Identity> shownToServers,
+    ReloadedFiles<Identity> shown,
+    ReloadedFiles<Identity> shownToServers,
     @Nullable Supplier<Authorities> trusted,
-    @Nullable Supplier<RevokedSerials> revoked,
+    @Nullable ReloadedFiles<RevokedSerials> revoked,
     boolean selfSigned) {
   private static final Logger LOG = LoggerFactory.getLogger(TlsFiles.class);
 
   /// @throws IOException when one of the files cannot be used, and says which
   static TlsFiles read(Tls tls) throws IOException {
-    Supplier<Identity> shown = identity(tls.certFile(), tls.keyFile());
+    ReloadedFiles<Identity> shown = identity(tls.certFile(), tls.keyFile());
     return new TlsFiles(
         shown,
         tls.clientCertFile().isEmpty() ? shown : identity(tls.clientCertFile(), tls.clientKeyFile()),
         authorities(tls),
         tls.crlFile().isEmpty()
             ? null
-            : new ReloadedFiles<>(paths(tls.crlFile()), contents -> RevokedSerials.of(contents.getFirst()))::current,
+            : new ReloadedFiles<>(paths(tls.crlFile()), contents -> RevokedSerials.of(contents.getFirst())),
         false);
   }
 
   /// For a self-signed certificate. Every peer is accepted, as in etcd.
   static TlsFiles selfSigned(SelfSigned made) throws IOException {
-    Supplier<Identity> shown = identity(made.certificate().toString(), made.key().toString());
+    ReloadedFiles<Identity> shown = identity(made.certificate().toString(), made.key().toString());
     return new TlsFiles(shown, shown, null, null, true);
+  }
+
+  /// @param isOfPeers whether the flags are those of the peer port
+  List<Reloadable> reloadables(boolean isOfPeers) {
+    String prefix = isOfPeers ? "peer-" : "";
+    List<Reloadable> all = new ArrayList<>(List.of(new Reloadable(prefix + "cert-file", shown::error)));
+    if (!shownToServers.equals(shown)) {
+      all.add(new Reloadable(prefix + "client-cert-file", shownToServers::error));
+    }
+    if (trusted instanceof ReloadedFiles<?> file) {
+      all.add(new Reloadable(prefix + "trusted-ca-file", file::error));
+    }
+    if (revoked != null) {
+      all.add(new Reloadable(isOfPeers ? "peer-crl-file" : "client-crl-file", revoked::error));
+    }
+    return all;
   }
 
   /// The validity of the shown certificate, and of the CA if `tls` names a file.
@@ -61,14 +78,14 @@ record TlsFiles(
         : List.of(own, Certificate.ofAuthority(authorityPurpose, tls.trustedCaFile(), authorities, chain));
   }
 
-  private static Supplier<Identity> identity(String certificate, String key) throws IOException {
+  private static ReloadedFiles<Identity> identity(String certificate, String key) throws IOException {
     return new ReloadedFiles<>(
             paths(certificate, key),
             contents -> {
               Identity identity = Identity.of(contents.get(0), contents.get(1));
               warnOfTime(certificate, identity.certificate());
               return identity;
-            })::current;
+            });
   }
 
   /// A certificate outside its validity period is still used, as in etcd, because peers may not check the time.
@@ -95,7 +112,7 @@ record TlsFiles(
   }
 
   static Supplier<Authorities> authorities(String file) throws IOException {
-    return new ReloadedFiles<>(paths(file), contents -> Authorities.of(contents.getFirst()))::current;
+    return new ReloadedFiles<>(paths(file), contents -> Authorities.of(contents.getFirst()));
   }
 
   private static List<Path> paths(String... names) throws IOException {

@@ -85,7 +85,7 @@ class AdmissionTest {
 
   /// Responds to each client with its certificate's name.
   private static void greet(ChannelPipeline pipeline) {
-    String name = Objects.requireNonNullElse(ClientCertificate.nameOf(pipeline.channel()), "nobody");
+    String name = Objects.requireNonNullElse(ClientCertificate.of(pipeline.channel()).name(), "nobody");
     pipeline.writeAndFlush(Unpooled.copiedBuffer(name + "\n", StandardCharsets.UTF_8));
   }
 

@@ -25,4 +25,10 @@ class ProtocolsTest {
         .contains(strong)
         .noneMatch(suite -> suite.matches(WEAK));
   }
+
+  @Test
+  void withoutASuiteForTls12ThatVersionIsNotOffered() throws IOException {
+    assertThat(of("--cipher-suites=TLS_AES_128_GCM_SHA256,TLS_RSA_WITH_RC4_128_SHA").versions())
+        .containsExactly("TLSv1.3");
+  }
 }

@@ -52,7 +52,7 @@ class ReloadedFilesTest {
     for (int i = 0; i < 100; i++) {
       String one = String.valueOf((char) ('b' + i % 20));
       Files.writeString(first, one);
-      assertThat(files.current()).isEqualTo(one + "1");
+      assertThat(files.get()).isEqualTo(one + "1");
     }
   }
 
@@ -60,10 +60,10 @@ class ReloadedFilesTest {
   void whatHasNotChangedIsNotUnderstoodAgain() throws Exception {
     ReloadedFiles<String> files = reread();
     for (int i = 0; i < 10; i++) {
-      files.current();
+      files.get();
     }
     Files.setLastModifiedTime(first, FileTime.from(Instant.now().minus(Duration.ofHours(1))));
-    assertThat(files.current()).isEqualTo("a1");
+    assertThat(files.get()).isEqualTo("a1");
     assertThat(understood).hasValue(1);
   }
 
@@ -71,13 +71,13 @@ class ReloadedFilesTest {
   void aFileThatIsHalfWrittenOrGoneLeavesTheOldOneInForce() throws Exception {
     ReloadedFiles<String> files = reread();
     Files.writeString(first, "?");
-    assertThat(files.current()).isEqualTo("a1");
+    assertThat(files.get()).isEqualTo("a1");
     Files.delete(first);
-    assertThat(files.current()).isEqualTo("a1");
+    assertThat(files.get()).isEqualTo("a1");
     Files.writeString(second, "2");
-    assertThat(files.current()).isEqualTo("a1");
+    assertThat(files.get()).isEqualTo("a1");
     Files.writeString(first, "b");
-    assertThat(files.current()).isEqualTo("b2");
+    assertThat(files.get()).isEqualTo("b2");
   }
 
   @Test

@@ -1,7 +1,9 @@
-package dev.kvorum.server.tls;
+package dev.kvorum.server;
 
-import dev.kvorum.api.doctor.Certificate;
-import dev.kvorum.inspect.diagnosis.CertificateSource;
+import dev.kvorum.api.doctor.FailedReload;
+import dev.kvorum.inspect.diagnosis.SecurityFiles;
+import dev.kvorum.server.metrics.Reloadable;
+import dev.kvorum.server.tls.MemberTls;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -11,28 +13,38 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
-/// Looks at a member's TLS files on a worker. If the workers or the disk are slow, it answers with the last result.
-final class MemberCertificates implements CertificateSource {
+/// Looks at a member's reloaded files on a worker. If the workers or the disk are slow, it gives the last result.
+final class SecurityFileCheck implements SecurityFiles {
   private static final long WAIT_MILLIS = 200;
 
-  private final Supplier<List<Certificate>> files;
+  private final MemberTls tls;
+  private final List<Reloadable> reloadables;
   private final Executor workers;
   private final ScheduledExecutorService timer;
-  private final Queue<Consumer<List<Certificate>>> waiting = new ConcurrentLinkedQueue<>();
+  private final Queue<Consumer<State>> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isReading = new AtomicBoolean();
-  private volatile List<Certificate> last;
+  private volatile State last;
 
-  MemberCertificates(Supplier<List<Certificate>> files, Executor workers, ScheduledExecutorService timer) {
-    this.files = files;
+  SecurityFileCheck(MemberTls tls, List<Reloadable> reloadables, Executor workers, ScheduledExecutorService timer) {
+    this.tls = tls;
+    this.reloadables = reloadables;
     this.workers = workers;
     this.timer = timer;
-    this.last = files.get();
+    this.last = look();
+  }
+
+  private State look() {
+    List<FailedReload> failed =
+        reloadables.stream()
+            .map(each -> new FailedReload(each.setting(), each.error().get()))
+            .filter(reload -> !reload.error().isEmpty())
+            .toList();
+    return new State(tls.certificates(), failed);
   }
 
   @Override
-  public void read(Consumer<List<Certificate>> then) {
+  public void read(Consumer<State> then) {
     waiting.add(then);
     try {
       timer.schedule(this::answer, WAIT_MILLIS, TimeUnit.MILLISECONDS);
@@ -47,7 +59,7 @@ final class MemberCertificates implements CertificateSource {
 
   private void reread() {
     try {
-      last = files.get();
+      last = look();
     } finally {
       isReading.set(false);
       answer();
