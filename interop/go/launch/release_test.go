@@ -14,7 +14,7 @@ func TestARunningMemberNamesItsRelease(t *testing.T) {
 	for want, text := range map[string]string{
 		`"kvorum-version":"` + release + `"`: m.Process().Output(),
 		`version="` + release + `"} 1`:       harness.Page(t, m.Endpoint(), "/metrics"),
-		"Kvorum: " + release + " (":          harness.Run(patience, "", nil, doctor...).Stdout,
+		"Releases: " + release + " (":        harness.Run(patience, "", nil, doctor...).Stdout,
 		`":"` + release + `"}`:               harness.Run(patience, "", nil, append(doctor, "-w", "json")...).Stdout,
 	} {
 		if release == "" || !strings.Contains(text, want) {

@@ -1,6 +1,7 @@
 package secure
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -8,7 +9,9 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -126,6 +129,9 @@ func TestGosClientsLogInWithACertificateThatHasOnlyAURI(t *testing.T) {
 	defer client.Close()
 	_, err := client.Put(t.Context(), "/app/b", "value")
 	harness.Must(t, err)
+	for _, reason := range []string{"shop-test/orders is not mapped", "is one of several URIs", "which has the role root"} {
+		harness.Must(t, m.Process().AwaitLog(reason, patience))
+	}
 	m.Terminate(t)
 	if log := string(must(os.ReadFile(audit))); !strings.Contains(log, `"user":"app","identity":"spiffe://example.org/shop/orders"`) {
 		t.Errorf("the audit log lacks the two names:\n%s", log)
@@ -150,6 +156,11 @@ func TestOutsideTokensWorkBesideEtcdAndEndAWatchWhenTheyExpire(t *testing.T) {
 		t.Errorf("etcd has %s", got)
 	}
 
+	report := harness.Run(patience, "", nil, harness.SubjectTool("etcdctl"), "--endpoints="+ours.Endpoint(), "--user=root:secret", "doctor")
+	if !strings.Contains(report.Stdout, "identities-differ") || !strings.Contains(report.Stdout, "etcd (m0)") {
+		t.Errorf("doctor says %s%s", report.Stdout, report.Stderr)
+	}
+
 	end := time.Now().Add(5 * time.Second).Unix()
 	client := must(clientv3.New(clientv3.Config{
 		Endpoints: []string{ours.Endpoint()}, Username: "app", Password: i.token(nil, claims{"exp": end}), Logger: zap.NewNop(),
@@ -163,4 +174,50 @@ func TestOutsideTokensWorkBesideEtcdAndEndAWatchWhenTheyExpire(t *testing.T) {
 	if !strings.Contains(fmt.Sprint(last.Err()), "authentication failed") || time.Now().Unix() < end {
 		t.Errorf("the watch ends with %v", last.Err())
 	}
+}
+
+func TestOutsideTokensWorkBesideEtcdsJWTsAndForClusterCommands(t *testing.T) {
+	i, secret := newIssuer(t), filepath.Join(t.TempDir(), "secret")
+	harness.Must(t, os.WriteFile(secret, []byte("secret"), 0o600))
+	m := harness.StartSubject(t, "--auth-identity-file="+i.file, "--auth-token=jwt,sign-method=HS256,priv-key="+secret,
+		"--self-heal", "--cluster-commands")
+	addMappedUsers(t, m)
+	run(t, m, "--user=root:secret", "put", "/app/a", "value")
+	run(t, m, "--user=app:"+i.token(nil, nil), "put", "/app/a", "value")
+	operator := i.token(nil, claims{"sub": "operator"})
+	for login, refusal := range map[string]string{
+		"--user=root:" + operator: "", "--auth-jwt-token=" + operator: "",
+		"--auth-jwt-token=" + i.token(nil, nil):                                  "permission denied",
+		"--auth-jwt-token=" + i.token(nil, claims{"sub": "staff:ann"}):           "user name is empty",
+		"--auth-jwt-token=" + newIssuer(t).token(nil, claims{"sub": "operator"}): "invalid auth token",
+	} {
+		o := harness.Run(patience, "", nil, harness.SubjectTool("etcdctl"), "--endpoints="+m.Endpoint(), login, "cluster", "recover")
+		if !strings.Contains(o.Stdout+o.Stderr, cmp.Or(refusal, "needs no recovery")) {
+			t.Errorf("want %q: %s%s", refusal, o.Stdout, o.Stderr)
+		}
+	}
+}
+
+func TestManyWorkloadsLogInAtOnce(t *testing.T) {
+	i := newIssuer(t)
+	m := harness.StartSubject(t, "--auth-identity-file="+i.file)
+	addMappedUsers(t, m)
+	tokens := make([]string, harness.Count(t, "KVORUM_TOKENS", 500, 10_000))
+	for n := range tokens {
+		tokens[n] = i.token(nil, claims{"jti": fmt.Sprint(n)})
+	}
+	var running sync.WaitGroup
+	began := time.Now()
+	for part := range slices.Chunk(tokens, 100) {
+		keys := pb.NewKVClient(m.Dial(t))
+		for _, token := range part {
+			running.Go(func() {
+				if _, err := keys.Range(metadata.AppendToOutgoingContext(t.Context(), "token", token), &pb.RangeRequest{Key: []byte("/app/a")}); err != nil {
+					t.Error(err)
+				}
+			})
+		}
+	}
+	running.Wait()
+	t.Logf("%d new tokens take %v", len(tokens), time.Since(began))
 }

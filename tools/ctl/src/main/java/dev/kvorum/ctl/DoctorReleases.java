@@ -21,7 +21,7 @@ record DoctorReleases(Map<Long, String> byMember) {
       String release = member.text(Pb.MemberReport.RELEASE);
       hasOne |= !release.isEmpty();
       if (member.truth(Pb.MemberReport.IS_REACHABLE)) {
-        String unknown = member.truth(Pb.MemberReport.HAS_DETAILS) ? "1.0.0 or older" : "etcd or older";
+        String unknown = member.truth(Pb.MemberReport.HAS_DETAILS) ? "1.0.0 or older" : "etcd";
         byMember.put(member.number(Pb.MemberReport.ID), release.isEmpty() ? unknown : release);
       }
     }
@@ -33,7 +33,7 @@ record DoctorReleases(Map<Long, String> byMember) {
     Map<String, StringJoiner> members = new TreeMap<>();
     byMember.forEach(
         (id, release) -> members.computeIfAbsent(release, _ -> new StringJoiner(", ")).add(label.apply(id)));
-    StringJoiner line = new StringJoiner(", ", "Kvorum: ", ".");
+    StringJoiner line = new StringJoiner(", ", "Releases: ", ".");
     members.forEach((release, names) -> line.add(release + " (" + names + ")"));
     return line.toString();
   }

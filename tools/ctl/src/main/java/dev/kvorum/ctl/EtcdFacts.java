@@ -11,6 +11,7 @@ import dev.kvorum.api.doctor.MemberFacts.Syncs;
 import dev.kvorum.api.doctor.NetworkFacts;
 import dev.kvorum.api.doctor.QuotaFacts;
 import dev.kvorum.api.doctor.RecoveryFacts;
+import dev.kvorum.api.doctor.SecurityFacts;
 import dev.kvorum.client.rpc.HttpPage;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
@@ -67,7 +68,7 @@ final class EtcdFacts {
         status.texts(Pb.StatusResponse.ERRORS).stream().anyMatch(error -> error.contains("is damaged")),
         new MemberFacts.Events(leaderChanges(), false),
         MemberFacts.Shortages.NONE,
-        QuotaFacts.NONE, DelayFacts.NONE, NetworkFacts.NONE, false, 0, RecoveryFacts.NONE, List.of());
+        QuotaFacts.NONE, DelayFacts.NONE, NetworkFacts.NONE, false, 0, RecoveryFacts.NONE, SecurityFacts.NONE);
   }
 
   /// The metric counts since the member's start, so this is a mean for a member that has run for longer.

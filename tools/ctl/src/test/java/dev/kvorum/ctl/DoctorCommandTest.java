@@ -32,9 +32,9 @@ class DoctorCommandTest {
 
   @Test
   void aHealthyMemberHasNoFindings() {
-    String release = tool.run("doctor").out().replaceAll("(?s).*Kvorum: (\\d+\\.\\d+\\.\\d+(-SNAPSHOT)?) .*", "$1");
+    String release = tool.run("doctor").out().replaceAll("(?s).*Releases: (\\d+\\.\\d+\\.\\d+(-SNAPSHOT)?) .*", "$1");
     String summary = "No findings. Members up: 1 of 1. Voters that may still fail: 0.\n";
-    assertThat(tool.run("doctor")).isEqualTo(new Outcome(0, summary + "Kvorum: " + release + " (default).\n", ""));
+    assertThat(tool.run("doctor")).isEqualTo(new Outcome(0, summary + "Releases: " + release + " (default).\n", ""));
     assertThat(tool.run("doctor -w json").out().replaceFirst("\\{\"[0-9a-f]+\":", "{ID:"))
         .isEqualTo(
             "{\"status\":\"ok\",\"members\":1,\"members_up\":1,\"failures_tolerated\":0,\"ignored\":0,\"findings\":[],"

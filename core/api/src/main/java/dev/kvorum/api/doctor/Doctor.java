@@ -19,7 +19,7 @@ public final class Doctor {
     SpeedRules.check(cluster, findings);
     DelayRules.check(cluster, findings);
     CertificateRules.check(cluster, findings);
-    FailedReload.check(cluster, findings);
+    SecurityRules.check(cluster, findings);
     BackupRules.check(cluster, findings);
     RecoveryRules.check(cluster, findings);
     findings.sort(Finding.WORST_FIRST);

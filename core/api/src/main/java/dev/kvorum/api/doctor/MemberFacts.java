@@ -12,7 +12,7 @@ public record MemberFacts(
     Raft raft, Space space, @Nullable History history, Syncs syncs, Backup backup, List<Certificate> certificates,
     boolean isDamaged, Events events, Shortages shortages, QuotaFacts quotas, DelayFacts delays,
     NetworkFacts network, boolean allowsCommands, int initialMembers, RecoveryFacts recovery,
-    List<FailedReload> failedReloads) {
+    SecurityFacts security) {
 
   /// @param leaderId 0 for none
   /// @param settledIndex the commit index of at least [#SETTLE_SECONDS] ago, or 0

@@ -55,17 +55,16 @@ public record SubjectNames(List<String> addresses, List<String> hosts) {
     return found == null || found.isEmpty() ? null : found;
   }
 
-  /// The alternative name that is a URI. Null unless there is exactly one, as SPIFFE requires.
-  public static @Nullable String uri(X509Certificate certificate) {
+  /// The alternative names that are URIs.
+  public static List<String> uris(X509Certificate certificate) {
     try {
-      List<Der> uris =
-          CertificateFields.of(CertificateFields.encodingOf(certificate))
-              .entries(CertificateFields.ALTERNATIVE_NAMES).stream()
-              .filter(name -> name.tag() == CertificateFields.URI)
-              .toList();
-      return uris.size() == 1 ? new String(uris.get(0).content(), StandardCharsets.US_ASCII) : null;
+      CertificateFields fields = CertificateFields.of(CertificateFields.encodingOf(certificate));
+      return fields.entries(CertificateFields.ALTERNATIVE_NAMES).stream()
+          .filter(name -> name.tag() == CertificateFields.URI)
+          .map(name -> new String(name.content(), StandardCharsets.US_ASCII))
+          .toList();
     } catch (IOException e) {
-      return null; // verification refuses such a certificate
+      return List.of(); // verification refuses such a certificate
     }
   }
 

@@ -13,6 +13,7 @@ import dev.kvorum.api.doctor.MemberFacts.Shortages;
 import dev.kvorum.api.doctor.MemberFacts.Space;
 import dev.kvorum.api.doctor.MemberFacts.Syncs;
 import dev.kvorum.api.doctor.NetworkFacts.Link;
+import dev.kvorum.api.doctor.SecurityFacts.FailedReload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -54,12 +55,13 @@ class DoctorTest {
     int initialMembers = 3;
     RecoveryFacts recovery = RecoveryFacts.NONE;
     List<FailedReload> failedReloads = List.of();
+    int identitiesHash;
 
     ExaminedMember build(int id) {
       MemberFacts facts =
           new MemberFacts(
               raft, space, history, syncs, backup, certificates, isDamaged, events, shortages, quotas, delays,
-              network, allowsCommands, initialMembers, recovery, failedReloads);
+              network, allowsCommands, initialMembers, recovery, new SecurityFacts(failedReloads, identitiesHash));
       boolean answers = isUp && !isEtcd;
       return new ExaminedMember(
           id, "m" + id, List.of("http://m" + id), isLearner, isReadReplica, isUp, answers ? facts : null);
@@ -638,5 +640,15 @@ class DoctorTest {
     assertFound("reload-failed!", "reload-failed");
     assertThat(findings().get(0).message())
         .isEqualTo("Member m2 cannot reload peer-crl-file, and keeps the old content: x509: malformed crl");
+  }
+
+  @Test
+  void membersWithAnotherIdentityFileOrNoneAreNamed() {
+    all.forEach(member -> member.identitiesHash = 1);
+    assertFound();
+    follower.identitiesHash = 2;
+    all.get(2).isEtcd = true;
+    assertFound("identities-differ");
+    assertThat(findings().get(0).message()).endsWith(": m1; m2; m3 (none).");
   }
 }

@@ -65,8 +65,7 @@ final class RootCheck {
 
   private Login ofCertificate(Caller caller) {
     OutsideIdentities outside = credentials.outside();
-    String uri = caller.certificateUri();
-    OutsideIdentity mapped = outside == null || uri == null ? null : outside.ofCertificate(uri);
+    OutsideIdentity mapped = outside == null ? null : outside.ofCertificate(caller.certificateUris());
     return mapped == null ? new Login(Objects.requireNonNullElse(caller.certificateName(), ""), 0) : new Login(mapped);
   }
 

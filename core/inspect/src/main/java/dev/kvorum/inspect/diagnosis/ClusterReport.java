@@ -7,11 +7,12 @@ import dev.kvorum.api.doctor.ClusterFacts;
 import dev.kvorum.api.doctor.DelayFacts;
 import dev.kvorum.api.doctor.Doctor;
 import dev.kvorum.api.doctor.ExaminedMember;
-import dev.kvorum.api.doctor.FailedReload;
 import dev.kvorum.api.doctor.MemberFacts;
 import dev.kvorum.api.doctor.MemberLink;
 import dev.kvorum.api.doctor.NetworkFacts;
 import dev.kvorum.api.doctor.RecoveryFacts;
+import dev.kvorum.api.doctor.SecurityFacts;
+import dev.kvorum.api.doctor.SecurityFacts.FailedReload;
 import dev.kvorum.api.doctor.Step;
 import dev.kvorum.api.inspectpb.ClientDelay;
 import dev.kvorum.api.inspectpb.CommandStep;
@@ -167,10 +168,15 @@ record ClusterReport(MemberView local, FactsSurvey.Result survey, boolean isRoot
         new NetworkFacts(
             told.getLinksList().stream().map(this::decode).toList(), told.getHeartbeatNanos(),
             told.getElectionNanos()),
-        told.getAllowsCommands(), told.getInitialMembers(), recoveryFacts(name, told),
+        told.getAllowsCommands(), told.getInitialMembers(), recoveryFacts(name, told), securityFacts(told));
+  }
+
+  private SecurityFacts securityFacts(PeerFacts told) {
+    return new SecurityFacts(
         told.getFailedReloadsList().stream()
             .map(reload -> new FailedReload(reload.getSetting(), isRoot ? reload.getError() : ""))
-            .toList());
+            .toList(),
+        told.getIdentitiesHash());
   }
 
   private static RecoveryFacts recoveryFacts(String name, PeerFacts told) {

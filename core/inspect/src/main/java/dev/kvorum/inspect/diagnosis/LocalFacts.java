@@ -3,11 +3,11 @@ package dev.kvorum.inspect.diagnosis;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.doctor.Certificate;
 import dev.kvorum.api.doctor.DelayFacts;
-import dev.kvorum.api.doctor.FailedReload;
 import dev.kvorum.api.doctor.MemberFacts;
 import dev.kvorum.api.doctor.MemberFacts.Growth;
 import dev.kvorum.api.doctor.NetworkFacts;
 import dev.kvorum.api.doctor.RecoveryFacts;
+import dev.kvorum.api.doctor.SecurityFacts.FailedReload;
 import dev.kvorum.api.inspectpb.PeerCertificate;
 import dev.kvorum.api.inspectpb.PeerFacts;
 import dev.kvorum.backup.ship.ContinuousBackup;
@@ -86,7 +86,8 @@ final class LocalFacts {
     addRecovery(facts);
     local.quotas().status().forEach(status -> facts.addQuotas(QuotaReport.encode(status)));
     facts.setQuotaFileError(local.quotas().fileError());
-    for (FailedReload reload : state.failedReloads()) {
+    facts.setIdentitiesHash(state.facts().identitiesHash());
+    for (FailedReload reload : state.facts().failedReloads()) {
       facts.addFailedReloadsBuilder().setSetting(reload.setting()).setError(reload.error());
     }
     for (Certificate certificate : state.certificates()) {

@@ -1,16 +1,16 @@
 package dev.kvorum.inspect.diagnosis;
 
 import dev.kvorum.api.doctor.Certificate;
-import dev.kvorum.api.doctor.FailedReload;
+import dev.kvorum.api.doctor.SecurityFacts;
 import java.util.List;
 import java.util.function.Consumer;
 
 /// The certificates that a member uses now, and the files that it fails to reload. Thread-safe.
 @FunctionalInterface
 public interface SecurityFiles {
-  SecurityFiles NONE = then -> then.accept(new State(List.of(), List.of()));
+  SecurityFiles NONE = then -> then.accept(new State(List.of(), SecurityFacts.NONE));
 
-  record State(List<Certificate> certificates, List<FailedReload> failedReloads) {}
+  record State(List<Certificate> certificates, SecurityFacts facts) {}
 
   /// Does not block.
   ///

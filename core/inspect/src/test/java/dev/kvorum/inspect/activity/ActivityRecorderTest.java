@@ -10,8 +10,6 @@ import dev.kvorum.api.v3lockpb.LockRequest;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.SteppedClock;
 import dev.kvorum.member.request.Caller;
-import dev.kvorum.member.request.Lifetime;
-import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.request.RequestTrace;
 import dev.kvorum.member.request.Resource;
@@ -29,7 +27,7 @@ class ActivityRecorderTest {
 
   private void record(Object request, String client, long sentBytes, long nanos) {
     Caller caller =
-        new Caller(null, null, null, client, Runnable::run, Lifetime.ENDLESS, Login.NOBODY, new RequestTrace());
+        new Caller(null, null, client, Runnable::run).with(new RequestTrace());
     caller.trace().start(clock);
     clock.advance(nanos);
     recorder.record(new EndedRequest("etcdserverpb.KV/Put", request, caller, 10, sentBytes, "", clock.nanos()));
@@ -38,7 +36,7 @@ class ActivityRecorderTest {
   private Caller begin(String certificateName, String remote) {
     RequestTrace trace = new RequestTrace();
     trace.start(clock);
-    return new Caller(null, certificateName, null, remote, Runnable::run, Lifetime.ENDLESS, Login.NOBODY, trace);
+    return new Caller(null, certificateName, remote, Runnable::run).with(trace);
   }
 
   private void end(Caller caller) {

@@ -2,12 +2,13 @@ package dev.kvorum.member.access;
 
 import dev.kvorum.member.request.OutsideIdentity;
 import dev.kvorum.member.request.Reply;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The names that other systems vouch for, as `--auth-identity-file` maps them to users. Any thread; never blocks.
 public interface OutsideIdentities {
-  /// Null if the URI is not mapped.
-  @Nullable OutsideIdentity ofCertificate(String uri);
+  /// Null unless there is exactly one URI, as SPIFFE requires, and it is mapped.
+  @Nullable OutsideIdentity ofCertificate(List<String> uris);
 
   /// Null unless the token has been verified before, and is still valid.
   @Nullable OutsideIdentity ofVerifiedToken(String token);

@@ -3,6 +3,7 @@ package dev.kvorum.member.access;
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.env.Clock;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.FairSlots;
 import dev.kvorum.member.request.Fairness;
@@ -11,7 +12,11 @@ import dev.kvorum.member.request.OutsideIdentity;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.request.Resource;
 import dev.kvorum.state.auth.AuthView;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -26,11 +31,17 @@ public final class OutsideLogins {
   private static final Logger LOG = LoggerFactory.getLogger(OutsideLogins.class);
   private static final int WAITING_MAX = 4_096;
   private static final long VERIFY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final int LOGGED_MAX = 4_096;
 
   private final OutsideIdentities identities;
   private final Supplier<AuthView> rights;
   private final Admission.News news;
   private final FairSlots slots;
+  private final Clock clock;
+  /// The hashes of the recent log lines.
+  private final Set<Integer> logged = ConcurrentHashMap.newKeySet();
+  private volatile long loggedSinceNanos;
 
   /// @param threads how many tokens may be verified at a time
   public OutsideLogins(
@@ -39,16 +50,19 @@ public final class OutsideLogins {
     this.rights = rights;
     this.news = news;
     this.slots = new FairSlots(fairness, Resource.PASSWORDS, () -> threads, WAITING_MAX);
+    this.clock = fairness.clock();
+    this.loggedSinceNanos = clock.nanos();
   }
 
   /// @return false if the certificate has no mapped URI, and `reply` stays unused
   boolean tryCertificate(Caller caller, Reply<Login> reply) {
-    String uri = caller.certificateUri();
-    OutsideIdentity identity = uri == null ? null : identities.ofCertificate(uri);
+    List<String> uris = caller.certificateUris();
+    OutsideIdentity identity = identities.ofCertificate(uris);
     if (identity != null) {
       requireUser(identity, caller, EtcdError.PERMISSION_DENIED, reply);
-    } else if (uri != null && caller.certificateName() == null) {
-      log(caller, uri + " is not mapped to a user");
+    } else if (!uris.isEmpty() && caller.certificateName() == null) {
+      String reason = uris.size() == 1 ? " is not mapped to a user" : " is one of several URIs in its certificate";
+      log(caller, EtcdError.USER_EMPTY, uris.getFirst() + reason);
     }
     return identity != null;
   }
@@ -62,14 +76,15 @@ public final class OutsideLogins {
           if (user.isEmpty() || user.equals(identity.user())) {
             requireUser(identity, caller, refusal, reply);
           } else {
-            log(caller, identity.name() + " is mapped to " + identity.user() + ", but the login names another user");
+            String mapping = identity.name() + " is mapped to " + identity.user();
+            log(caller, refusal, mapping + ", but the login names another user");
             reply.refuse(EtcdException.of(refusal));
           }
         };
     Consumer<EtcdException> refuse =
         why -> {
           if (why.error() == null) {
-            log(caller, why.text());
+            log(caller, refusal, why.text());
           }
           reply.refuse(why.code() == GrpcCode.UNAUTHENTICATED ? EtcdException.of(refusal) : why);
         };
@@ -101,7 +116,7 @@ public final class OutsideLogins {
           if (objection == null) {
             reply.complete(new Login(identity));
           } else {
-            log(caller, identity.name() + ": " + objection);
+            log(caller, refusal, identity.name() + ": " + objection);
             reply.refuse(EtcdException.of(refusal));
           }
         };
@@ -112,8 +127,16 @@ public final class OutsideLogins {
     }
   }
 
-  private static void log(Caller caller, String reason) {
-    LOG.atWarn().addKeyValue("remote-addr", caller.remote()).addKeyValue("reason", reason)
-        .log("refused an outside identity");
+  /// Clients repeat a refused call at once, so each connection gets one line for each reason and interval.
+  private void log(Caller caller, EtcdError refusal, String reason) {
+    long now = clock.nanos();
+    if (logged.size() >= LOGGED_MAX || now - loggedSinceNanos >= LOG_INTERVAL_NANOS) {
+      logged.clear();
+      loggedSinceNanos = now;
+    }
+    if (logged.add(Objects.hash(caller.remote(), refusal.message(), reason))) {
+      LOG.atWarn().addKeyValue("remote-addr", caller.remote()).addKeyValue("reason", reason)
+          .log("refused an outside identity");
+    }
   }
 }

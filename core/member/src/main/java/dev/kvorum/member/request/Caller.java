@@ -1,5 +1,6 @@
 package dev.kvorum.member.request;
 
+import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -7,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param token the auth token given in metadata, null when none
 /// @param certificateName the common name of the verified client certificate, null when there is none
-/// @param certificateUri the only URI among that certificate's names, null when there is none
+/// @param certificateUris the URIs among that certificate's names
 /// @param remote the peer's address, for log lines
 /// @param home where work for this caller continues after a wait: its connection's loop; must not block
 /// @param lifetime ends when the client has gone or its deadline has passed, and has the memory charge
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record Caller(
     @Nullable String token,
     @Nullable String certificateName,
-    @Nullable String certificateUri,
+    List<String> certificateUris,
     String remote,
     Executor home,
     Lifetime lifetime,
@@ -25,7 +26,7 @@ public record Caller(
 
   /// A caller whose requests are not charged to the memory budget.
   public Caller(@Nullable String token, @Nullable String certificateName, String remote, Executor home) {
-    this(token, certificateName, null, remote, home, Lifetime.ENDLESS, Login.NOBODY, RequestTrace.NONE);
+    this(token, certificateName, List.of(), remote, home, Lifetime.ENDLESS, Login.NOBODY, RequestTrace.NONE);
   }
 
   /// The member itself, for work that goes on at `home`.
@@ -34,20 +35,20 @@ public record Caller(
   }
 
   public Caller on(Executor otherHome) {
-    return new Caller(token, certificateName, certificateUri, remote, otherHome, lifetime, login, trace);
+    return new Caller(token, certificateName, certificateUris, remote, otherHome, lifetime, login, trace);
   }
 
   public Caller with(Lifetime other) {
-    return new Caller(token, certificateName, certificateUri, remote, home, other, login, trace);
+    return new Caller(token, certificateName, certificateUris, remote, home, other, login, trace);
   }
 
   public Caller as(Login known) {
-    return new Caller(token, certificateName, certificateUri, remote, home, lifetime, known, trace);
+    return new Caller(token, certificateName, certificateUris, remote, home, lifetime, known, trace);
   }
 
   /// The same caller, for a request that runs beside others of its call.
   public Caller with(RequestTrace own) {
-    return new Caller(token, certificateName, certificateUri, remote, home, lifetime, login, own);
+    return new Caller(token, certificateName, certificateUris, remote, home, lifetime, login, own);
   }
 
   public boolean hasEnded() {

@@ -2,6 +2,7 @@ package dev.kvorum.node.call;
 
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.GrpcCode;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// One RPC, as a transport offers it to a [CallHandler]. Messages are encoded protobuf, without gRPC's framing.
@@ -19,9 +20,9 @@ public interface Call extends RequestHeaders {
   /// The common name of the client's verified certificate, or null.
   @Nullable String certificateName();
 
-  /// The only URI among the alternative names of that certificate, or null.
-  default @Nullable String certificateUri() {
-    return null;
+  /// The URIs among the alternative names of that certificate.
+  default List<String> certificateUris() {
+    return List.of();
   }
 
   CallLoop loop();

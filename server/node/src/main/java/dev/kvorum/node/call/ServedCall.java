@@ -59,7 +59,7 @@ abstract class ServedCall<Q> implements CallListener {
 
   static Caller callerOf(Call call, RequestTrace trace) {
     return new Caller(
-        call.token(), call.certificateName(), call.certificateUri(), call.remoteAddress(), call.loop(),
+        call.token(), call.certificateName(), call.certificateUris(), call.remoteAddress(), call.loop(),
         call.account().lifetime(), Login.NOBODY, trace);
   }
 

@@ -11,6 +11,7 @@ import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.net.Drainable;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http2.Http2Error;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A [Call] on an HTTP/2 stream. The transport may end the call by itself, so output after the end is ignored.
@@ -70,8 +71,8 @@ public final class GrpcCall implements Call {
   }
 
   @Override
-  public @Nullable String certificateUri() {
-    return client.certificate().uri();
+  public List<String> certificateUris() {
+    return client.certificate().uris();
   }
 
   @Override

@@ -19,6 +19,7 @@ import dev.kvorum.server.tls.ClientCertificate;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.concurrent.EventExecutor;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -239,8 +240,8 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
   }
 
   @Override
-  public @Nullable String certificateUri() {
-    return certificate == null ? null : certificate.uri();
+  public List<String> certificateUris() {
+    return certificate == null ? List.of() : certificate.uris();
   }
 
   @Override

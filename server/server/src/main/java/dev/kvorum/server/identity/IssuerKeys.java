@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// The last good keys of one issuer. They are read again at intervals, and when a token needs another key. Any thread.
 final class IssuerKeys {
@@ -29,6 +30,7 @@ final class IssuerKeys {
   private final Runnable onChange;
   private volatile List<JWK> keys = List.of();
   private volatile String error = "";
+  private volatile boolean wasRead;
   private List<Runnable> waiting = new ArrayList<>();
   private boolean isReading;
   private boolean isRetired;
@@ -110,10 +112,14 @@ final class IssuerKeys {
     try {
       List<JWK> read = KeySets.read(source);
       error = "";
-      if (!read.equals(keys)) {
+      if (!read.equals(keys) || !wasRead) {
+        wasRead = true;
         keys = read;
         onChange.run();
-        LOG.atInfo().addKeyValue("source", place).addKeyValue("keys", read.size()).log("loaded an issuer's keys");
+        LOG.atLevel(read.isEmpty() ? Level.WARN : Level.INFO)
+            .addKeyValue("source", place)
+            .addKeyValue("keys", read.size())
+            .log("loaded an issuer's keys; only ECDSA keys and RSA keys of at least 2048 bits count");
       }
     } catch (IOException e) {
       String now = place + ": " + e.getMessage();

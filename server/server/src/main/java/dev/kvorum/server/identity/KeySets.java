@@ -49,23 +49,18 @@ final class KeySets {
 
   private KeySets() {}
 
-  /// @return the public keys that are fit for signatures; at least one
+  /// @return the public keys that are fit for signatures. An issuer may have withdrawn all
   static List<JWK> read(KeySource source) throws IOException {
     byte[] json =
         switch (source) {
           case KeysFile(Path file) -> PemFiles.read(file);
           case KeysUrl url -> fetch(url);
         };
-    List<JWK> keys;
     try {
-      keys = JWKSet.parse(text(json)).toPublicJWKSet().getKeys().stream().filter(KeySets::isFit).toList();
+      return JWKSet.parse(text(json)).toPublicJWKSet().getKeys().stream().filter(KeySets::isFit).toList();
     } catch (ParseException | RuntimeException e) { // the library throws a NullPointerException for some JSON
       throw new IOException("it is not a JSON Web Key Set: " + e.getMessage(), e);
     }
-    if (keys.isEmpty()) {
-      throw new IOException("it has no ECDSA key, and no RSA key of at least " + RSA_BITS_MIN + " bits");
-    }
-    return keys;
   }
 
   private static boolean isFit(JWK key) {

@@ -1,5 +1,6 @@
 package dev.kvorum.server.identity;
 
+import dev.kvorum.api.doctor.SecurityFacts;
 import dev.kvorum.env.Clock;
 import dev.kvorum.member.access.OutsideIdentities;
 import dev.kvorum.member.request.OutsideIdentity;
@@ -12,8 +13,10 @@ import dev.kvorum.server.config.ValueException;
 import dev.kvorum.server.metrics.Reloadable;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -75,7 +78,19 @@ public final class ReloadedIdentities implements OutsideIdentities {
 
   public List<Reloadable> reloadables() {
     return List.of(
-        new Reloadable("auth-identity-file", () -> fileError), new Reloadable("issuer-keys", this::keysError));
+        new Reloadable("auth-identity-file", () -> fileError),
+        new Reloadable(SecurityFacts.ISSUER_KEYS, this::keysError));
+  }
+
+  /// Never 0. It leaves out where the keys are, which may differ between machines, and is the same in every JVM.
+  public int hash() {
+    IdentityFile file = inForce.file();
+    Set<List<?>> parts = new HashSet<>();
+    parts.add(List.of(file.certificates().byName(), file.certificates().byPrefix()));
+    for (Issuer issuer : file.issuers()) {
+      parts.add(List.of(issuer.url(), issuer.audience(), issuer.subjects().byName(), issuer.subjects().byPrefix()));
+    }
+    return parts.hashCode() | Integer.MIN_VALUE;
   }
 
   private String keysError() {
@@ -131,8 +146,8 @@ public final class ReloadedIdentities implements OutsideIdentities {
   }
 
   @Override
-  public @Nullable OutsideIdentity ofCertificate(String uri) {
-    return inForce.ofCertificate(uri);
+  public @Nullable OutsideIdentity ofCertificate(List<String> uris) {
+    return uris.size() == 1 ? inForce.ofCertificate(uris.getFirst()) : null;
   }
 
   @Override

@@ -166,9 +166,9 @@ class ReloadedIdentitiesTest {
   @Test
   void aFileOfKeysMustBeValidAtTheStartAndIsFollowed() throws Exception {
     Path file = write(issuer.identityFile().replaceFirst("keys-url: .*", "keys-file: keys.json"));
-    Files.writeString(directory.resolve("keys.json"), "{\"keys\": []}");
+    Files.writeString(directory.resolve("keys.json"), "{}");
     assertThatThrownBy(() -> new ReloadedIdentities(file.toString(), clock, Runnable::run))
-        .hasMessageContaining("keys.json: it has no ECDSA key");
+        .hasMessageContaining("keys.json: it is not a JSON Web Key Set");
 
     Files.writeString(directory.resolve("keys.json"), issuer.keySet());
     identities = new ReloadedIdentities(file.toString(), clock, Runnable::run);
@@ -179,5 +179,11 @@ class ReloadedIdentitiesTest {
     passUntil(1_000, () -> identities.ofVerifiedToken(old) == null);
     assertThat(outcome(issuer.token("shop:a", END_MILLIS))).isEqualTo("shop");
     assertThat(issuer.fetches).hasValue(0);
+
+    String last = issuer.token("shop:a", END_MILLIS);
+    assertThat(outcome(last)).isEqualTo("shop");
+    Files.writeString(directory.resolve("keys.json"), "{\"keys\": []}");
+    passUntil(1_000, () -> identities.ofVerifiedToken(last) == null);
+    assertThat(outcome(last)).startsWith("UNAUTHENTICATED no key of");
   }
 }
