@@ -68,7 +68,11 @@ func (c chain) String() (text string) {
 
 // visit makes one request on a new connection, and says whether its session was resumed.
 func visit(m *harness.Member, config *tls.Config) (resumed bool, err error) {
-	connection, err := tls.Dial("tcp", m.Endpoint(), config)
+	return visitFrom(&net.Dialer{}, m, config)
+}
+
+func visitFrom(dialer *net.Dialer, m *harness.Member, config *tls.Config) (resumed bool, err error) {
+	connection, err := tls.DialWithDialer(dialer, "tcp", m.Endpoint(), config)
 	if err != nil {
 		return false, err
 	}
@@ -82,8 +86,14 @@ func visit(m *harness.Member, config *tls.Config) (resumed bool, err error) {
 // accepts tells whether a member answers a client. A refusal must be in the member's log, with such a reason.
 func accepts(t *testing.T, m *harness.Member, shown chain, reason *regexp.Regexp) bool {
 	t.Helper()
+	dialer := &net.Dialer{}
+	// Such a certificate costs a handshake, and moves its host to the JDK's TLS. The others must still meet BoringSSL.
+	if usage := shown[0].cert.KeyUsage; usage != 0 && usage&x509.KeyUsageDigitalSignature == 0 {
+		dialer.LocalAddr = &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}
+		_, _ = visitFrom(dialer, m, shown.client())
+	}
 	from := len(m.Process().Output())
-	_, err := visit(m, shown.client())
+	_, err := visitFrom(dialer, m, shown.client())
 	for deadline := time.Now().Add(patience); err != nil && rejection(m, from, reason) != nil; time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatalf("%v: %v\n%v", err, rejection(m, from, reason), shown)

@@ -33,7 +33,7 @@ public final class TlsFailure {
           "decrypt_error", "error decrypting message");
 
   private static final String KEY_USAGE =
-      "tls: the key usage of the other side's certificate lacks digitalSignature; the next handshake accepts it";
+      "tls: the key usage of the other side's certificate lacks digitalSignature; the next handshake ignores that";
 
   /// Maps Go's messages to those of the JDK, of BoringSSL and of Netty.
   private static final Map<String, List<String>> WORDS =
