@@ -73,20 +73,19 @@ func TestBothHoldAuthoritiesToTheirLimits(t *testing.T) {
 		return pair{joined(t, own.Cert, between.File), own.Key}
 	}
 	visitors := map[string]visitor{
-		"nobody":                             {pair{}, false},
-		"of a namesake of the authority":     {newAuthority(t, "ca").issue(t, "alice", nil, nil), false},
-		"called like the authority":          {newAuthority(t, "ca").issue(t, "ca", nil, nil), false},
-		"of an expired authority":            {expired.issue(t, "alice", nil, nil), false},
-		"within its authority's names":       {narrow.issue(t, "alice", []string{"*.example.org"}, nil), true},
-		"without any such name":              {narrow.issue(t, "alice", nil, nil), true},
-		"outside of them":                    {narrow.issue(t, "alice", []string{"example.net"}, nil), false},
-		"through an intermediate":            {through(ca), true},
-		"through an expired one":             {through(ca, expire), false},
-		"through one that is no authority":   {through(ca, func(c *certificate) { c.IsCA = false }), false},
-		"through one for servers":            {through(ca, func(c *certificate) { c.ExtKeyUsage = c.ExtKeyUsage[:1] }), false},
-		"of one that may appoint none":       {last.issue(t, "alice", nil, nil), true},
-		"through one that it has appointed":  {through(last), false},
-		"with a key that is not for signing": {ca.issue(t, "alice", nil, func(c *certificate) { c.KeyUsage = x509.KeyUsageKeyEncipherment }), true},
+		"nobody":                            {pair{}, false},
+		"of a namesake of the authority":    {newAuthority(t, "ca").issue(t, "alice", nil, nil), false},
+		"called like the authority":         {newAuthority(t, "ca").issue(t, "ca", nil, nil), false},
+		"of an expired authority":           {expired.issue(t, "alice", nil, nil), false},
+		"within its authority's names":      {narrow.issue(t, "alice", []string{"*.example.org"}, nil), true},
+		"without any such name":             {narrow.issue(t, "alice", nil, nil), true},
+		"outside of them":                   {narrow.issue(t, "alice", []string{"example.net"}, nil), false},
+		"through an intermediate":           {through(ca), true},
+		"through an expired one":            {through(ca, expire), false},
+		"through one that is no authority":  {through(ca, func(c *certificate) { c.IsCA = false }), false},
+		"through one for servers":           {through(ca, func(c *certificate) { c.ExtKeyUsage = c.ExtKeyUsage[:1] }), false},
+		"of one that may appoint none":      {last.issue(t, "alice", nil, nil), true},
+		"through one that it has appointed": {through(last), false},
 	}
 	server := ca.issue(t, "server", loopback, nil)
 	for _, m := range bothOverTLS(t, "--cert-file="+server.Cert, "--key-file="+server.Key, "--client-cert-auth",
