@@ -8,6 +8,7 @@ import com.ibm.etcd.client.EtcdClient;
 import com.ibm.etcd.client.kv.WatchUpdate;
 import com.ibm.etcd.client.lease.PersistentLease;
 import com.ibm.etcd.client.lease.PersistentLease.LeaseState;
+import dev.kvorum.testing.Await;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.Map;
@@ -19,10 +20,28 @@ import org.jspecify.annotations.Nullable;
 final class EtcdJavaDriver implements Driver {
   private final Map<String, EtcdClient> clients = new ConcurrentHashMap<>();
 
+  /// The library shuffles several endpoints, and stays with one member. On both twins, it must begin with the same.
+  private static EtcdClient connect(String endpoints) {
+    EtcdClient client = EtcdClient.forEndpoints(endpoints).withPlainText().build();
+    if (endpoints.contains(",")) {
+      try (EtcdClient first = connect(endpoints.substring(0, endpoints.indexOf(',')))) {
+        while (memberOf(client) != memberOf(first)) {
+          client.close();
+          client = EtcdClient.forEndpoints(endpoints).withPlainText().build();
+        }
+      }
+    }
+    return client;
+  }
+
+  private static long memberOf(EtcdClient client) {
+    ByteString key = ByteString.copyFromUtf8("any");
+    return client.getKvClient().get(key).backoffRetry().timeout(Await.LONG.toMillis()).sync().getHeader().getMemberId();
+  }
+
   @Override
   public void send(String endpoints, String command, Replies replies) {
-    EtcdClient client =
-        clients.computeIfAbsent(endpoints, _ -> EtcdClient.forEndpoints(endpoints).withPlainText().build());
+    EtcdClient client = clients.computeIfAbsent(endpoints, EtcdJavaDriver::connect);
     String[] words = command.split(" ", -1);
     ByteString key = ByteString.copyFromUtf8(words[1]);
     int amount = words.length > 2 ? Integer.parseInt(words[2]) : 0;
