@@ -118,7 +118,7 @@ public record IdentityFile(Mappings certificates, List<Issuer> issuers) {
     return keys != null ? new KeysFile(keys) : new KeysUrl(url(issuer), authorities, token);
   }
 
-  /// Whoever could change the keys on their way could log in as any mapped user.
+  /// Without TLS, an attacker on the network could replace the keys and log in as any mapped user.
   private static URI url(Mapping issuer) throws ValueException {
     String hint = "write an https URL without a login; http is for localhost only";
     try {
