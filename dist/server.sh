@@ -16,11 +16,10 @@ server_options="$jvm_options -XX:+UseCompactObjectHeaders -XX:ArchiveRelocationM
   -Dslf4j.provider=dev.kvorum.daemon.log.LogProvider -Dslf4j.internal.verbosity=ERROR
   -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled $buffers"
 
-# C2 gets a method of the trained request path after 130,000 calls, and any other after 30,000.
-late_c2="-XX:Tier2ProfileDelayFactor=100
-  -XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500 -XX:Tier3CompileThreshold=6000
-  -XX:Tier4InvocationThreshold=30000 -XX:Tier4MinInvocationThreshold=3600 -XX:Tier4CompileThreshold=90000
-  -XX:Tier4BackEdgeThreshold=240000"
+# A method that was frequent in the training is compiled by C1 at its 32nd call. That code only counts its calls, and
+# reports the 131,072nd. The method is then profiled for 16,384 calls, and goes to C2.
+early_c1="-XX:Tier0InvokeNotifyFreqLog=5 -XX:Tier0ProfileDelayFactor=0.15"
+late_c2="-XX:Tier2InvokeNotifyFreqLog=17 -XX:Tier2BackedgeNotifyFreqLog=20 -XX:Tier3InvokeNotifyFreqLog=14"
 
 # With less memory, a member is small.
 small_kib=393216
@@ -101,10 +100,11 @@ choose_collector() {
       -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30"
     return
   fi
-  # The heap grows a region at a time, and HeapTrimmer starts the concurrent cycles that shrink it again.
+  # The heap grows a region at a time while collections are frequent, and the young generation with it.
+  # HeapTrimmer starts the concurrent cycles that shrink it again.
   collector="-XX:+UseG1GC -XX:MaxGCPauseMillis=40 -XX:G1MixedGCCountTarget=64 -XX:G1HeapRegionSize=4m
-    -XX:NewSize=32m -XX:MaxNewSize=${young_kib}k
-    -XX:InitialHeapSize=72m -XX:MinHeapSize=24m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=50
+    -XX:NewSize=12m -XX:MaxNewSize=${young_kib}k
+    -XX:InitialHeapSize=28m -XX:MinHeapSize=24m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=50
     -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 -XX:G1PeriodicGCInterval=300000
     -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:GCTimeRatio=3
     -XX:+ExplicitGCInvokesConcurrent -Dkvorum.heap.trim=true"
@@ -118,8 +118,7 @@ choose_compilers() {
   if [ -n "$native_tls" ] && { [ "$processors" -eq 1 ] || [ "${memory_kib:-$small_kib}" -lt "$small_kib" ]; }; then
     choice=c1
   fi
-  # What was hot in the training is compiled as soon as its class is used.
-  compiler_options="-XX:+UnlockExperimentalVMOptions -XX:+AOTCompileEagerly"
+  compiler_options=$early_c1
   case ${KVORUM_COMPILER:-$choice} in
     c1) compiler_options="$compiler_options -XX:TieredStopAtLevel=1" ;;
     c2) [ -z "$cache" ] || [ -z "$native_tls" ] || compiler_options="$compiler_options $late_c2" ;;

@@ -145,12 +145,7 @@ final class ThreadLoop implements Loop, Runnable {
     try {
       acquire(); // waits for the first task, because the object that owns this loop may still be under construction
       while (borrowedFailure == null && !(stopping && inbox.isEmpty())) {
-        runWaiting();
-        runDueTimers();
-        afterBatch.run();
-        owner.set(null);
-        borrower.runTurns();
-        acquire();
+        runTurn(borrower);
       }
       if (borrowedFailure != null) {
         throw borrowedFailure;
@@ -163,6 +158,16 @@ final class ThreadLoop implements Loop, Runnable {
       borrower.wakePending();
       ended.countDown();
     }
+  }
+
+  /// A method of its own, because the JVM compiles the endless loop only after many thousand turns.
+  private void runTurn(Borrower borrower) {
+    runWaiting();
+    runDueTimers();
+    afterBatch.run();
+    owner.set(null);
+    borrower.runTurns();
+    acquire();
   }
 
   /// Runs the short tasks at the head of the inbox on the calling thread, unless another thread will run them.

@@ -33,6 +33,7 @@ import dev.kvorum.state.membership.MembershipView;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// What an [Extension] may read of its member, and ask the other members. Any thread, unless a method says otherwise.
 public final class MemberView {
@@ -190,9 +191,17 @@ public final class MemberView {
     replica.peers.refresh(members, () -> loop().execute(then));
   }
 
-  /// Answers the [dev.kvorum.member.peer.PeerMonitor] of another member with `status`, a report and the methods.
-  public void answerMonitor(MemberStatus.Builder status, Reply<MemberStatus> reply) {
-    replica.answerMonitor(status, reply);
+  /// Sets the status that the [dev.kvorum.member.peer.PeerMonitor]s of the other members get, with a report and the
+  /// methods. The caller must also serve their questions.
+  ///
+  /// @param status called on any thread; must not block
+  public void describeToMonitors(Supplier<MemberStatus.Builder> status) {
+    replica.statusSource = status;
+  }
+
+  /// Answers the monitor of another member. Only after [#describeToMonitors].
+  public void answerMonitor(Reply<MemberStatus> reply) {
+    replica.answerMonitor(reply);
   }
 
   public PlacementStatus placement() {

@@ -2,6 +2,7 @@ package dev.kvorum.member;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.env.Bytes;
 import dev.kvorum.member.access.Access;
 import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.cluster.ClusterService;
@@ -78,6 +79,11 @@ final class Peers implements PeerService {
       }
     }
     replica.raftLoop.receive(message);
+  }
+
+  @Override
+  public void told(Bytes note) {
+    replica.peers.receive(note);
   }
 
   @Override

@@ -69,10 +69,12 @@ import dev.kvorum.state.request.Request;
 import dev.kvorum.state.schema.Version;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,6 +117,8 @@ final class Replica {
   final LogLoop logLoop;
   final Roster roster;
   final PeerMonitor peers;
+  /// What this member tells the monitors of its peers, apart from its report and its methods. Any thread may call it.
+  volatile @Nullable Supplier<MemberStatus.Builder> statusSource;
   final Placement placement;
   /// Set once, before the start.
   volatile List<Extension> extensions = List.of();
@@ -240,7 +244,7 @@ final class Replica {
     autoCompactor.start();
     logLoop.start();
     raftLoop.start(placement);
-    peers.start(placement);
+    peers.start(placement, this::monitoredStatus);
     versions.start();
     corruption.start();
     applyLoop.loop().execute(roster::retireIfRemoved);
@@ -249,22 +253,32 @@ final class Replica {
   /// An extension can tell the peers a fuller status.
   private void startExtensions() {
     extensions.forEach(Extension::start);
-    if (!peerMethods.serves(PeerMonitor.STATUS)) {
-      MemberStatus status =
-          MemberStatus.newBuilder()
-              .setPhase(MemberStatus.Phase.RUNNING)
-              .setClusterId(headers.clusterId())
-              .setMemberId(headers.memberId())
-              .build();
-      peerMethods.answer(PeerMonitor.STATUS, (query, reply) -> answerMonitor(status.toBuilder(), reply));
+    if (statusSource == null) {
+      statusSource =
+          () ->
+              MemberStatus.newBuilder()
+                  .setPhase(MemberStatus.Phase.RUNNING)
+                  .setClusterId(headers.clusterId())
+                  .setMemberId(headers.memberId());
+      peerMethods.answer(PeerMonitor.STATUS, (query, reply) -> answerMonitor(reply));
     }
   }
 
-  /// Completes `status` for the [PeerMonitor] of another member. Any thread.
-  void answerMonitor(MemberStatus.Builder status, Reply<MemberStatus> reply) {
-    status.addAllMethods(peerMethods.names()).setQuietCost(pipeline.quietCost());
-    placement.report(
-        Reply.of(report -> reply.complete(status.setReport(report).build()), why -> reply.complete(status.build())));
+  /// Answers the [PeerMonitor] of another member. Any thread, once there is a `statusSource`.
+  void answerMonitor(Reply<MemberStatus> reply) {
+    if (!raftLoop.loop().offer(() -> reply.complete(Objects.requireNonNull(monitoredStatus())))) {
+      reply.complete(statusWithoutReport(Objects.requireNonNull(statusSource)).build());
+    }
+  }
+
+  /// Null until the extensions have started. On the raft loop.
+  private @Nullable MemberStatus monitoredStatus() {
+    Supplier<MemberStatus.Builder> source = statusSource;
+    return source == null ? null : statusWithoutReport(source).setReport(placement.report()).build();
+  }
+
+  private MemberStatus.Builder statusWithoutReport(Supplier<MemberStatus.Builder> source) {
+    return source.get().addAllMethods(peerMethods.names()).setQuietCost(pipeline.quietCost());
   }
 
   private void becomeReady() {
@@ -492,6 +506,11 @@ final class Replica {
     public void turnEnded(long index, long bytes) {
       jobs.turnEnded(index, bytes);
       viewRenewal.applied(bytes);
+    }
+
+    @Override
+    public void tasksEnded() {
+      jobs.commits().watchBatch();
     }
 
     @Override

@@ -42,7 +42,7 @@ import java.util.List;
 public final class MessageCodec {
   private MessageCodec() {}
 
-  /// Keeps an idle link alive: a heartbeat with sender and receiver 0. Receivers drop it.
+  /// Keeps an idle link alive: a heartbeat with sender and receiver 0. Raft never sees it, with or without a context.
   public static final Heartbeat LINK_HEARTBEAT = new Heartbeat(0, 0, 0, 0, Bytes.EMPTY);
 
   /// @throws dev.kvorum.env.InvariantViolation for a message that never leaves its member
@@ -63,7 +63,8 @@ public final class MessageCodec {
           new Fields(Pb.MessageType.MSG_VOTE, m).logTerm(m.lastTerm()).index(m.lastIndex()).context(m.context());
       case VoteResponse m -> new Fields(Pb.MessageType.MSG_VOTE_RESP, m).reject(m.reject());
       case InstallSnapshot m -> new Fields(Pb.MessageType.MSG_SNAP, m).snapshot(m.snapshot());
-      case Heartbeat m when m.to() == 0 && m.from() == 0 -> new Fields(Pb.MessageType.MSG_HEARTBEAT, m);
+      case Heartbeat m when m.to() == 0 && m.from() == 0 ->
+          new Fields(Pb.MessageType.MSG_HEARTBEAT, m).context(m.context());
       case Heartbeat m -> new Fields(Pb.MessageType.MSG_HEARTBEAT, m).commit(m.commit()).context(m.context());
       case HeartbeatResponse m -> new Fields(Pb.MessageType.MSG_HEARTBEAT_RESP, m).context(m.context());
       case TransferLeader m -> new Fields(Pb.MessageType.MSG_TRANSFER_LEADER, m);

@@ -82,7 +82,7 @@ final class HeapTrimmer {
     }
     return heapBytes != bytesBeforeCycle
         && restedNanos >= Math.max(LONG_REST_NANOS_MIN, LONG_REST_FACTOR * cycleNanos)
-        && (heapBytes > 2 * initialBytes || idleNanos >= LONG_REST_NANOS_MIN);
+        && (heapBytes > 2 * initialBytes || (heapBytes > initialBytes && idleNanos >= LONG_REST_NANOS_MIN));
   }
 
   void cycleEnded(long bytesBefore, long bytesAfter, long tookNanos) {

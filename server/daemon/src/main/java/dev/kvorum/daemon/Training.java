@@ -16,17 +16,19 @@ import java.util.StringJoiner;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import sun.misc.Signal;
 
-/// Runs three short server sessions to train the JVM's start-up cache: the loaded classes and the hot methods.
-/// Code that is not run here costs each start tenths of a second, and the first clients seconds.
+/// Runs five short server sessions to train the JVM's start-up cache: the loaded classes and the frequent methods.
+/// Code that is not run here costs each start tenths of a second, and a member compiles it late and with profiling.
 ///
-/// The server starts as in [Main]: alone on an empty directory, alone on the resulting data, and as one of three
-/// members with mutual TLS, which covers elections and peer traffic. The other two members run in this process. The
-/// clients ([TrainingClients]) run in a separate process, so that their code stays out of the cache. The caller removes
-/// the temporary directory.
+/// The server starts as in [Main]: alone on an empty directory, and alone on the resulting data. Then it is one of
+/// three members, which covers elections and peer traffic: under light load, idle, and under heavy load with mutual
+/// TLS. The other two members run in this process. The clients ([TrainingClients]) run in a separate process, so that
+/// their code stays out of the cache. The caller removes the temporary directory.
 final class Training {
   private static final String ANY_PORT = "http://127.0.0.1:0";
   private static final Pattern SERVING =
@@ -39,6 +41,14 @@ final class Training {
   /// Given by name, because loading the class would put the classes of grpc-java that it uses into the cache.
   private static final String CLIENTS_CLASS = "dev.kvorum.daemon.TrainingClients";
 
+  /// Lets the background checks run within a short session.
+  private static final List<String> FREQUENT_CHECKS =
+      List.of("--scrub-bytes-per-second=1073741824", "--hash-compare-interval=200ms");
+
+  /// With these, three idle members do in [#IDLE_MILLIS] what one does in three minutes.
+  private static final List<String> SHORT_TICKS = List.of("--heartbeat-interval=5", "--election-timeout=50");
+
+  private static final long IDLE_MILLIS = 3_000;
   private static final int MEMBERS = 3;
   private static final long START_MILLIS_MAX = 60_000;
   private static final long CLIENTS_SECONDS_MAX = 400;
@@ -61,7 +71,9 @@ final class Training {
     // a cold member under load is slow, and says so
     training.liveAlone(
         "second", false, "--warning-unary-request-duration=1ns", "--warning-apply-duration=1ns", "--snapshot-count=10");
-    training.liveAmongOthers();
+    training.liveAmongOthers("plain", "http", FREQUENT_CHECKS, ports -> ask(ports, false, ""));
+    training.liveAmongOthers("idle", "http", SHORT_TICKS, ports -> Thread.sleep(IDLE_MILLIS));
+    training.liveAmongOthers("tls", "https", training.tlsFlags(), ports -> ask(ports, true, words[0]));
     System.exit(0);
   }
 
@@ -71,29 +83,44 @@ final class Training {
     Path log = directory.resolve(life + ".log");
     List<String> flags = new ArrayList<>(flags("alone", ANY_PORT, "alone=" + ANY_PORT, log));
     flags.addAll(List.of(more));
-    live(flags, () -> ask(log, busy, ""));
+    live(flags, () -> ask(List.of(awaitLine(log, SERVING).group(1)), busy, ""));
   }
 
   /// The other members start once this one's logging is set up. They stop last, so that this member transfers its
   /// leadership.
-  private void liveAmongOthers() throws Exception {
-    List<String> urls = reservePeerUrls();
+  ///
+  /// @param more flags of all members
+  private void liveAmongOthers(String life, String scheme, List<String> more, Clients clients) throws Exception {
+    List<String> urls = reservePeerUrls(scheme);
     StringJoiner founders = new StringJoiner(",");
     for (int i = 0; i < MEMBERS; i++) {
-      founders.add("member-" + i + "=" + urls.get(i));
+      founders.add(life + i + "=" + urls.get(i));
     }
-    Path log = directory.resolve("third.log");
+    Path log = directory.resolve(life + ".log");
+    IntFunction<List<String>> flagsOf =
+        i -> Stream.concat(flags(life + i, urls.get(i), founders.toString(), log).stream(), more.stream()).toList();
     List<EtcdServer> others = new CopyOnWriteArrayList<>();
     live(
-        tlsFlags("member-0", urls.getFirst(), founders.toString(), log),
+        flagsOf.apply(0),
         () -> {
           awaitLine(log, STARTING);
           for (int i = 1; i < MEMBERS; i++) {
-            others.add(start(tlsFlags("member-" + i, urls.get(i), founders.toString(), log)));
+            others.add(start(flagsOf.apply(i)));
           }
-          ask(log, true, certificates.toString());
+          List<String> ports = new ArrayList<>(List.of(awaitLine(log, SERVING).group(1)));
+          for (EtcdServer other : others) {
+            other.whenReady().join();
+            other.serveClients();
+            ports.add(Integer.toString(other.clientAddresses().getFirst().getPort()));
+          }
+          clients.use(ports);
         });
     others.forEach(EtcdServer::stop);
+  }
+
+  @FunctionalInterface
+  private interface Clients {
+    void use(List<String> ports) throws IOException, InterruptedException;
   }
 
   private static EtcdServer start(List<String> flags) throws IOException {
@@ -109,20 +136,20 @@ final class Training {
 
   /// Each port is held by a socket that is bound and does not listen. Linux gives such a port to no other socket that
   /// asks for a free port. A member can still listen on the port, because both sockets have `SO_REUSEADDR`.
-  private List<String> reservePeerUrls() throws IOException {
+  private List<String> reservePeerUrls(String scheme) throws IOException {
     List<String> urls = new ArrayList<>();
     for (int i = 0; i < MEMBERS; i++) {
       Socket socket = new Socket();
       reservations.add(socket);
       socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       socket.setReuseAddress(true); // after the bind, so that the kernel picks a port that no other socket shares
-      urls.add("https://127.0.0.1:" + socket.getLocalPort());
+      urls.add(scheme + "://127.0.0.1:" + socket.getLocalPort());
     }
     return urls;
   }
 
-  private List<String> tlsFlags(String name, String peerUrl, String founders, Path log) {
-    List<String> flags = new ArrayList<>(flags(name, peerUrl, founders, log));
+  private List<String> tlsFlags() {
+    List<String> flags = new ArrayList<>();
     for (String prefix : List.of("--", "--peer-")) {
       flags.add(prefix + "cert-file=" + certificates.resolve("rsa.crt"));
       flags.add(prefix + "key-file=" + certificates.resolve("rsa.key"));
@@ -164,14 +191,14 @@ final class Training {
   }
 
   /// @param certificates empty for no TLS
-  private static void ask(Path log, boolean busy, String certificates) throws IOException, InterruptedException {
-    String port = awaitLine(log, SERVING).group(1);
+  private static void ask(List<String> ports, boolean busy, String certificates)
+      throws IOException, InterruptedException {
     Process clients =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow", SILENT, "-cp", System.getProperty("java.class.path"),
-                CLIENTS_CLASS, port, Boolean.toString(busy), certificates)
+                CLIENTS_CLASS, String.join(",", ports), Boolean.toString(busy), certificates)
             .inheritIO()
             .start();
     if (!clients.waitFor(CLIENTS_SECONDS_MAX, TimeUnit.SECONDS)) {

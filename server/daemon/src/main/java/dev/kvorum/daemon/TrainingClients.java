@@ -58,15 +58,17 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// What Kubernetes, other clients, operators and their probes send to a member, for its [Training]: first everything
-/// once, then for a moment what is frequent, on many connections.
+/// once, then single requests to each member, and then for a moment what is frequent, on many connections.
 final class TrainingClients {
   private static final int CONNECTIONS = 20;
   private static final int IN_FLIGHT = 10;
   private static final int LARGE_LISTS = 120;
+  private static final int LONE_REQUESTS = 100;
 
   /// Of each client under load. Counted, not timed, or a slow machine would build a worse cache: enough for a
   /// request's way to pass the thresholds of `dist/pack`.
@@ -88,22 +90,23 @@ final class TrainingClients {
           .setFullMethodName("grpc.health.v1.Health/Check")
           .build();
 
-  private final int port;
+  private final List<Integer> ports;
   private final boolean isBusy;
   private final @Nullable JdkSslContext tls;
   private final List<ManagedChannel> channels = new ArrayList<>();
 
-  private TrainingClients(int port, boolean isBusy, @Nullable JdkSslContext tls) {
-    this.port = port;
+  private TrainingClients(List<Integer> ports, boolean isBusy, @Nullable JdkSslContext tls) {
+    this.ports = ports;
     this.isBusy = isBusy;
     this.tls = tls;
   }
 
-  /// @param args the server's port; whether it is to be under load for a moment; the directory of the certificates,
-  ///     or nothing for no TLS
+  /// @param args the members' ports, with commas; whether the first member is to be under load for a moment; the
+  ///     directory of the certificates, or nothing for no TLS
   public static void main(String[] args) throws IOException, InterruptedException {
     JdkSslContext tls = args[2].isEmpty() ? null : tlsOf(Path.of(args[2]));
-    new TrainingClients(Integer.parseInt(args[0]), Boolean.parseBoolean(args[1]), tls).run();
+    List<Integer> ports = Stream.of(args[0].split(",")).map(Integer::valueOf).toList();
+    new TrainingClients(ports, Boolean.parseBoolean(args[1]), tls).run();
     System.exit(0);
   }
 
@@ -123,16 +126,39 @@ final class TrainingClients {
 
   private void run() throws IOException, InterruptedException {
     for (int i = 0; i < CONNECTIONS; i++) {
-      NettyChannelBuilder builder = NettyChannelBuilder.forAddress("127.0.0.1", port).directExecutor();
-      channels.add((tls == null ? builder.usePlaintext() : builder.sslContext(tls)).build());
+      connect(ports.getFirst());
     }
     everythingOnce(channels.getFirst());
+    for (int port : ports) {
+      loneRequests(connect(port));
+    }
     if (isBusy) {
       load();
     }
     for (ManagedChannel channel : channels) {
       channel.shutdownNow().awaitTermination(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
     }
+  }
+
+  private ManagedChannel connect(int port) {
+    NettyChannelBuilder builder = NettyChannelBuilder.forAddress("127.0.0.1", port).directExecutor();
+    channels.add((tls == null ? builder.usePlaintext() : builder.sslContext(tls)).build());
+    return channels.getLast();
+  }
+
+  /// A request takes another path when it is alone, and yet another at a follower.
+  private void loneRequests(ManagedChannel channel) throws InterruptedException {
+    StreamObserver<WatchRequest> watch = watch(channel);
+    ByteString key = utf8(PREFIX + "lone");
+    for (int i = 0; i < LONE_REQUESTS; i++) {
+      KVGrpc.KVBlockingStub kv =
+          KVGrpc.newBlockingStub(channel).withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+      long revision = kv.put(PutRequest.newBuilder().setKey(key).setValue(VALUE).build()).getHeader().getRevision();
+      kv.txn(update(key, revision));
+      kv.range(RangeRequest.newBuilder().setKey(key).build());
+      watch.onNext(WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()).build());
+    }
+    watch.onCompleted();
   }
 
   private void everythingOnce(ManagedChannel channel) throws IOException, InterruptedException {
@@ -203,7 +229,7 @@ final class TrainingClients {
 
   private void http(String method, String path) throws IOException {
     SocketFactory sockets = tls == null ? SocketFactory.getDefault() : tls.context().getSocketFactory();
-    try (Socket socket = sockets.createSocket(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port)) {
+    try (Socket socket = sockets.createSocket(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), ports.getFirst())) {
       String request = method + " " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\nAccept: */*\r\nConnection: close\r\n\r\n";
       socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
       try (InputStream answer = socket.getInputStream()) {

@@ -30,12 +30,13 @@ public final class StatusService {
   }
 
   public void start() {
+    local.describeToMonitors(this::status);
     local.answer(PeerMonitor.STATUS, this::answer);
   }
 
   private void answer(StatusQuery query, Reply<MemberStatus> reply) {
     if (query.getWantsReport()) {
-      local.answerMonitor(status(), reply);
+      local.answerMonitor(reply);
       return;
     }
     Consumer<MemberStatus.Builder> send = status -> addLog(query.getLogFor(), status, reply);

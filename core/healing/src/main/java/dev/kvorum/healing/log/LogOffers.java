@@ -56,9 +56,17 @@ public final class LogOffers {
 
   private void poll() {
     if (local.raft().leader() || local.raft().lead() == 0) {
-      local.raftDetails(this::offerToSilentMembers);
+      local.raftDetails(this::offerAndPollAgain);
+    } else {
+      local.loop().schedule(local.electionNanos(), this::poll);
     }
-    local.loop().schedule(PERIOD_TICKS * local.config().raft().tickNanos(), this::poll);
+  }
+
+  private void offerAndPollAgain(Status raft) {
+    offerToSilentMembers(raft);
+    boolean isSettled = raft.lead() != 0 && silentBefore.isEmpty();
+    local.loop().schedule(
+        isSettled ? local.electionNanos() : PERIOD_TICKS * local.config().raft().tickNanos(), this::poll);
   }
 
   /// Each member gets an offer once in an election timeout at most, unless the term or the role has changed.

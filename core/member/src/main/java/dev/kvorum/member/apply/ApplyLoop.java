@@ -106,6 +106,9 @@ public final class ApplyLoop {
     /// @param bytes of the entries that this turn applied
     void turnEnded(long index, long bytes);
 
+    /// The loop has run its tasks, which may have changed the state without an entry.
+    void tasksEnded();
+
     /// The first entry of this member's own term as leader is applied: it is up to date.
     ///
     /// @param leadership that term
@@ -141,7 +144,7 @@ public final class ApplyLoop {
     this.index = startIndex;
     this.term = startTerm;
     this.appliedIndex = startIndex;
-    this.loop = world.loops().loop("apply", Integer.MAX_VALUE, this::endTurn, failure -> failed(failure, halt));
+    this.loop = world.loops().loop("apply", Integer.MAX_VALUE, this::afterBatch, failure -> failed(failure, halt));
   }
 
   private void failed(Throwable failure, Halt halt) {
@@ -385,6 +388,11 @@ public final class ApplyLoop {
     if (waiter != null) {
       done.add(new Done(waiter, outcome));
     }
+  }
+
+  private void afterBatch() {
+    endTurn();
+    effects.tasksEnded();
   }
 
   private void endTurn() {

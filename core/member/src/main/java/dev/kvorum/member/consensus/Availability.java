@@ -3,6 +3,7 @@ package dev.kvorum.member.consensus;
 import dev.kvorum.member.host.Lifecycle;
 import dev.kvorum.member.host.Outage;
 import dev.kvorum.member.host.ServingStatus;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -93,8 +94,8 @@ final class Availability {
     }
     boolean othersDoBetter = outage != null && othersDoBetter(outage, now);
     boolean sendsAway = othersDoBetter && sendsAway();
-    ServingStatus next = new ServingStatus(outage, othersDoBetter, sendsAway);
-    if (!next.equals(status)) {
+    ServingStatus next = outage == null ? ServingStatus.SERVING : new ServingStatus(outage, othersDoBetter, sendsAway);
+    if (!Objects.equals(next, status)) {
       status = next;
       lifecycle.servingChanged();
     }

@@ -6,6 +6,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Failpoint;
 import dev.kvorum.env.Invariant;
 import dev.kvorum.env.Loop;
+import dev.kvorum.env.ShortTask;
 import dev.kvorum.env.World;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.apply.CommitProgress;
@@ -358,13 +359,24 @@ public final class RaftLoop implements ApplyLoop.Source {
     if (message instanceof Message.Propose proposal) {
       loop.offerShort(() -> writes.receive(proposal));
     } else if (received.incrementAndGet() <= RECEIVED_MAX) {
-      loop.executeShort(
-          () -> {
-            received.decrementAndGet();
-            step(message);
-          });
+      loop.executeShort(new Step(message));
     } else {
       received.decrementAndGet();
+    }
+  }
+
+  /// A class, because code from the compiler C1 calls into the JVM to allocate a lambda.
+  private final class Step implements ShortTask {
+    private final Message message;
+
+    Step(Message message) {
+      this.message = message;
+    }
+
+    @Override
+    public void run() {
+      received.decrementAndGet();
+      step(message);
     }
   }
 

@@ -25,7 +25,9 @@ final class StallTimer {
     hadWork = hasWork;
     position = newPosition;
     nowTick++;
-    recent.removeIf(stall -> stall.ticks() <= ticks || stall.forgottenTick() <= nowTick);
+    if (!recent.isEmpty()) {
+      recent.removeIf(stall -> stall.ticks() <= ticks || stall.forgottenTick() <= nowTick);
+    }
     if (ticks > 0) {
       recent.add(new Stall(ticks, nowTick + Math.min(2 * ticks, memoryTicksMax)));
     }

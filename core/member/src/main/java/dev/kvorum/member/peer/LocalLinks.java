@@ -2,6 +2,7 @@ package dev.kvorum.member.peer;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Cancellable;
 import dev.kvorum.env.Clock;
 import dev.kvorum.env.Loop;
@@ -77,6 +78,14 @@ public class LocalLinks implements PeerLinks {
       other.local().receive(message);
     } else if (isRemoved.compareAndSet(false, true)) {
       local().removed();
+    }
+  }
+
+  @Override
+  public void tell(long member, Bytes note) {
+    LocalLinks other = reach(member);
+    if (other != null) {
+      other.local().told(note);
     }
   }
 

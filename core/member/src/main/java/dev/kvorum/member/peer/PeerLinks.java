@@ -1,5 +1,6 @@
 package dev.kvorum.member.peer;
 
+import dev.kvorum.env.Bytes;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.backend.BackendSnapshot;
@@ -31,6 +32,10 @@ public interface PeerLinks {
 
   /// Sends the messages that [#enqueue] has held back.
   default void flush() {}
+
+  /// Sends a note of the [PeerMonitor] with the Raft messages, to [PeerService#told]. It is dropped without a report
+  /// where the link is down or full. etcd and older versions of Kvorum ignore it.
+  void tell(long member, Bytes note);
 
   /// Sends a snapshot with the whole database, and closes `database`. The result is reported to
   /// [PeerService#snapshotSent]. A transfer into a silent connection may never be reported: the caller cancels it.

@@ -1,10 +1,13 @@
 package dev.kvorum.member.peer;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kvorum.api.healingpb.MemberStatus;
+import dev.kvorum.api.healingpb.StatusNote;
 import dev.kvorum.api.healingpb.StatusQuery;
 import dev.kvorum.api.placementpb.Fitness;
 import dev.kvorum.api.placementpb.PlacementQuery;
 import dev.kvorum.api.placementpb.PlacementReport;
+import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Clock;
 import dev.kvorum.env.Loop;
 import dev.kvorum.member.config.MemberConfig;
@@ -12,18 +15,28 @@ import dev.kvorum.member.config.RaftOptions;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.state.membership.ClusterMember;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Asks the other members how they are, and publishes a [PeerView]: which links work and how long they take, what each
+/// Finds out how the other members are, and publishes a [PeerView]: which links work and how long they take, what each
 /// member runs and serves, and its health and progress. Owned by the raft loop, which never waits for the disk.
+///
+/// In each round, members that know each other to run Kvorum send each other a note ([NoteExchange]). A member whose
+/// notes do not arrive is asked instead, which costs several times as much.
 ///
 /// A question does not wait for the one before, so a link that comes back is noticed at the next round. A member
 /// without a connection gets one question at a time: a paused member, or a proxy before a cut link, queues the
 /// connection of each question, and the member must serve them all when it is back.
 public final class PeerMonitor {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerMonitor.class);
+
   /// Every Kvorum since 0.2.0 answers it, also during its start.
   public static final PeerMethod<StatusQuery, MemberStatus> STATUS =
       new PeerMethod<>("status", StatusQuery.parser(), MemberStatus.parser());
@@ -49,6 +62,7 @@ public final class PeerMonitor {
   private final PeerQuestion<MemberStatus> question;
   private final Map<Long, PeerRecord> records = new TreeMap<>();
   private Listener listener = Listener.NONE;
+  private Supplier<@Nullable MemberStatus> ownStatus = () -> null;
   private long rounds;
   private long questions;
   private volatile PeerView view = PeerView.EMPTY;
@@ -77,10 +91,13 @@ public final class PeerMonitor {
   }
 
   /// Any thread.
-  public void start(Listener told) {
+  ///
+  /// @param status called on the monitor's loop; gives null while this member has none
+  public void start(Listener told, Supplier<@Nullable MemberStatus> status) {
     loop.execute(
         () -> {
           listener = told;
+          ownStatus = status;
           round();
         });
   }
@@ -95,6 +112,16 @@ public final class PeerMonitor {
   /// @param then runs on the monitor's loop, when the view has the answer or the failure of each
   public void refresh(List<ClusterMember> members, Runnable then) {
     loop.execute(() -> ask(members, then));
+  }
+
+  /// Takes the note of another member. Any thread. A note that is unreadable, or finds the loop full, is lost.
+  public void receive(Bytes encoded) {
+    try {
+      StatusNote note = StatusNote.parseFrom(encoded.array());
+      loop.offerShort(() -> keep(note));
+    } catch (InvalidProtocolBufferException e) {
+      LOG.atDebug().addKeyValue("error", e.getMessage()).log("dropped an unreadable status of a peer");
+    }
   }
 
   /// Whether an answer at that time shows that a link works now.
@@ -113,40 +140,85 @@ public final class PeerMonitor {
   private void round() {
     loop.schedule(roundNanos(), this::round);
     List<ClusterMember> members = others.get();
-    records.keySet().retainAll(members.stream().map(ClusterMember::id).toList());
+    Set<Long> ids = new HashSet<>();
+    List<ClusterMember> asked = new ArrayList<>();
     rounds++;
-    List<ClusterMember> asked = members.stream().filter(this::isDue).toList();
+    for (ClusterMember member : members) {
+      ids.add(member.id());
+      if (isDue(member)) {
+        asked.add(member);
+      }
+    }
+    records.keySet().retainAll(ids);
     publish();
     listener.roundBegins();
-    ask(asked, () -> {});
+    sendNotes();
+    if (!asked.isEmpty()) {
+      ask(asked, () -> {});
+    }
+  }
+
+  private void sendNotes() {
+    MemberStatus status = records.isEmpty() ? null : ownStatus.get();
+    if (status == null) {
+      return;
+    }
+    NoteExchange.OwnStatus own = NoteExchange.OwnStatus.of(status);
+    for (Map.Entry<Long, PeerRecord> peer : records.entrySet()) {
+      NoteExchange notes = peer.getValue().notes();
+      if (notes != null) {
+        links.tell(peer.getKey(), Bytes.wrap(notes.next(own, clock.nanos()).toByteArray()));
+      }
+    }
+  }
+
+  /// A note is overdue half a round after the next one should have come.
+  private long noteNanos() {
+    return roundNanos() * 3 / 2;
   }
 
   private boolean isDue(ClusterMember member) {
-    PeerRecord record = recordOf(member);
+    PeerRecord record = recordOf(member.id());
     long activeSinceNanos = links.activeSinceNanos(member.id());
-    if (activeSinceNanos == PeerLinks.INACTIVE && record.hasOpenQuestion()) {
+    if (activeSinceNanos == PeerLinks.INACTIVE) {
+      return !record.hasOpenQuestion();
+    }
+    if (record.hasToldSince(activeSinceNanos) && record.hasToldSince(clock.nanos() - noteNanos())) {
       return false;
     }
     return !record.isStillEtcd(activeSinceNanos) || rounds % ROUNDS_FOR_ETCD == 0;
   }
 
-  private PeerRecord recordOf(ClusterMember member) {
-    return records.computeIfAbsent(member.id(), id -> new PeerRecord(id, clusterId));
+  private PeerRecord recordOf(long member) {
+    return records.computeIfAbsent(member, id -> new PeerRecord(id, clusterId, new NoteExchange(noteNanos())));
   }
 
   private void ask(List<ClusterMember> members, Runnable then) {
     long number = ++questions;
-    members.forEach(member -> recordOf(member).asked(number));
+    members.forEach(member -> recordOf(member.id()).asked(number));
     long sentNanos = clock.nanos();
     Survey.<MemberStatus>take(
         members, (member, reply) -> links.ask(member.id(), question, raft.questionTimeoutNanos(), reply), loop,
         answer -> keep(answer, number, sentNanos), all -> then.run());
   }
 
+  private void keep(StatusNote note) {
+    PeerRecord record = records.get(note.getMemberId());
+    NoteExchange notes = record == null ? null : record.notes();
+    if (record == null || notes == null) {
+      return;
+    }
+    long nowNanos = clock.nanos();
+    NoteExchange.Told told = notes.take(note, nowNanos);
+    if (told != null && record.told(told.sinceNanos(), nowNanos) && record.answered(told.status())) {
+      keep(note.getMemberId(), told.status().getReport(), told.sinceNanos());
+    }
+  }
+
   private void keep(Survey.Answer<MemberStatus> answer, long number, long sentNanos) {
     ClusterMember member = answer.member();
-    PeerRecord record = recordOf(member);
-    if (!record.ended(number)) {
+    PeerRecord record = recordOf(member.id());
+    if (!record.ended(number, sentNanos)) {
       return;
     }
     boolean runs =
@@ -157,18 +229,18 @@ public final class PeerMonitor {
     if (!runs) {
       publish();
     } else if (answer instanceof Survey.Given<MemberStatus> given && given.value().hasReport()) {
-      keep(member, given.value().getReport(), sentNanos);
+      keep(member.id(), given.value().getReport(), sentNanos);
     } else if (record.serves(REPORT)) {
       publish();
       askForReport(member);
     } else {
-      keep(member, PlacementReport.newBuilder().setMemberId(member.id()).setFitness(Fitness.NO_REPORTS).build(),
+      keep(member.id(), PlacementReport.newBuilder().setMemberId(member.id()).setFitness(Fitness.NO_REPORTS).build(),
           sentNanos);
     }
   }
 
-  private void keep(ClusterMember member, PlacementReport report, long sentNanos) {
-    if (report.getMemberId() == member.id() && recordOf(member).reported(report, sentNanos, clock.nanos())) {
+  private void keep(long id, PlacementReport report, long sentNanos) {
+    if (report.getMemberId() == id && recordOf(id).reported(report, sentNanos, clock.nanos())) {
       publish();
       listener.reported(report);
     }
@@ -178,7 +250,7 @@ public final class PeerMonitor {
     long sentNanos = clock.nanos();
     links.ask(
         member.id(), REPORT.question(PlacementQuery.getDefaultInstance()), raft.questionTimeoutNanos(),
-        Reply.on(loop, report -> keep(member, report, sentNanos), why -> {}));
+        Reply.on(loop, report -> keep(member.id(), report, sentNanos), why -> {}));
   }
 
   private void publish() {

@@ -29,6 +29,7 @@ final class PeerRecord {
 
   private final long id;
   private final long clusterId;
+  private final NoteExchange notes;
 
   /// Empty until the first answer.
   private final Queue<Long> roundTrips = new ArrayDeque<>();
@@ -42,13 +43,24 @@ final class PeerRecord {
   private long lastAsked;
   private long lastEnded;
 
+  /// When the latest question that has ended was sent, or the like time of a later note. Null before the first.
+  private @Nullable Long currentSinceNanos;
+  /// When the latest note has arrived. Null before the first.
+  private @Nullable Long toldNanos;
+
   private PlacementReport report = PlacementReport.getDefaultInstance();
   private long askedNanos;
   private long answeredNanos;
 
-  PeerRecord(long id, long clusterId) {
+  PeerRecord(long id, long clusterId, NoteExchange notes) {
     this.id = id;
     this.clusterId = clusterId;
+    this.notes = notes;
+  }
+
+  /// Null unless the member is known to run a Kvorum that reads notes or ignores them.
+  @Nullable NoteExchange notes() {
+    return program == Program.KVORUM ? notes : null;
   }
 
   void asked(long number) {
@@ -59,11 +71,33 @@ final class PeerRecord {
     return lastAsked > lastEnded;
   }
 
-  /// @return false if a later question has ended first
-  boolean ended(long number) {
-    boolean isLatest = number > lastEnded;
+  /// @return false if a later question has ended first, or a later note has come
+  boolean ended(long number, long sentNanos) {
+    boolean isLatest = number > lastEnded && advanceTo(sentNanos);
     lastEnded = Math.max(lastEnded, number);
     return isLatest;
+  }
+
+  /// @return false if a later question has ended first, or a later note has come
+  boolean told(long sinceNanos, long nowNanos) {
+    boolean isLatest = advanceTo(sinceNanos);
+    if (isLatest) {
+      toldNanos = nowNanos;
+    }
+    return isLatest;
+  }
+
+  private boolean advanceTo(long sinceNanos) {
+    if (currentSinceNanos != null && sinceNanos - currentSinceNanos < 0) {
+      return false;
+    }
+    currentSinceNanos = sinceNanos;
+    return true;
+  }
+
+  /// Whether a note has given the status at that time or later.
+  boolean hasToldSince(long nanos) {
+    return toldNanos != null && toldNanos - nanos >= 0;
   }
 
   /// @return whether the running member has given the answer, and no other process at its URL

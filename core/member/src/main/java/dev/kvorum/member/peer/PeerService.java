@@ -1,5 +1,6 @@
 package dev.kvorum.member.peer;
 
+import dev.kvorum.env.Bytes;
 import dev.kvorum.raft.Message;
 import dev.kvorum.wal.SnapStore;
 import java.io.IOException;
@@ -21,6 +22,9 @@ public interface PeerService extends PeerApi {
   ///
   /// A [Message.InstallSnapshot] takes effect only after its database has been stored ([#receiveDatabase]).
   void receive(Message message);
+
+  /// A note that a peer has given to [PeerLinks#tell].
+  void told(Bytes note);
 
   /// Begins to receive the database that belongs to a snapshot at `index`. The caller writes and keeps it, then passes
   /// the message to [#receive].

@@ -68,6 +68,11 @@ public final class Placement implements LeaderTransfers.Successors, PeerMonitor.
     }
   }
 
+  /// On the raft loop.
+  public PlacementReport report() {
+    return observer.report();
+  }
+
   /// Any thread.
   public PlacementStatus status() {
     return status;

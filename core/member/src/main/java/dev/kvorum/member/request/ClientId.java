@@ -21,4 +21,15 @@ public record ClientId(String name, String connection) {
     int port = remote.lastIndexOf(':');
     return new ClientId(port > 0 ? remote.substring(0, port) : "local", remote);
   }
+
+  /// Each write looks its client up. In code from the compiler C1, a record's own methods are chains of method handles.
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof ClientId id && connection.equals(id.connection) && name.equals(id.name);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * name.hashCode() + connection.hashCode();
+  }
 }

@@ -20,6 +20,7 @@ public final class BackendCommits {
   private final Runnable installed;
   /// Commits that are not installed yet. Each keeps the db open, so a stopping member must close them.
   private final Queue<BackendCommit> returning = new ConcurrentLinkedQueue<>();
+  private boolean isTimerRunning;
 
   /// @param installed runs after each commit of a batch
   BackendCommits(
@@ -31,18 +32,20 @@ public final class BackendCommits {
     this.installed = installed;
   }
 
-  /// Starts the periodic commits. On the apply loop.
-  void start() {
-    applyLoop
-        .loop()
-        .schedule(
-            options.commitNanos(),
-            () -> {
-              if (!machine.backend().batch().isEmpty() && machine.backend().underwayCount() == 0) {
-                commit();
-              }
-              start();
-            });
+  /// Starts the timer of the periodic commits if there are changes. It runs until it finds none.
+  public void watchBatch() {
+    if (!isTimerRunning && !machine.backend().batch().isEmpty()) {
+      isTimerRunning = true;
+      applyLoop.loop().schedule(options.commitNanos(), this::commitOnTime);
+    }
+  }
+
+  private void commitOnTime() {
+    isTimerRunning = false;
+    watchBatch(); // now, because a borrower of the loop would have to wake its thread for that
+    if (!machine.backend().batch().isEmpty()) {
+      commitEarly();
+    }
   }
 
   void turnEnded() {

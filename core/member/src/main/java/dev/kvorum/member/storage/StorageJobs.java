@@ -101,7 +101,6 @@ public final class StorageJobs {
   public void start() {
     applyLoop.loop().execute(indexFile::proceed);
     applyLoop.loop().execute(compaction::resume);
-    applyLoop.loop().execute(commits::start);
   }
 
   public StateMemory memory() {

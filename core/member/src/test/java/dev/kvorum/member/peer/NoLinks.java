@@ -2,6 +2,7 @@ package dev.kvorum.member.peer;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.env.Bytes;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.backend.BackendSnapshot;
@@ -31,6 +32,9 @@ public class NoLinks implements PeerLinks {
   public void send(Message message) {
     local().unreachable(message.to());
   }
+
+  @Override
+  public void tell(long member, Bytes note) {}
 
   @Override
   public SnapshotTransfer sendSnapshot(Message.InstallSnapshot message, BackendSnapshot database) {

@@ -13,4 +13,9 @@ public interface AnswerReader extends HttpExchange.BodyReader {
   default void connected(HttpStream body) {}
 
   void head(int status, HttpHeaders headers);
+
+  /// Whether the body lasts as long as the connection, and comes in many small chunks. Called after [#head].
+  default boolean isStream() {
+    return false;
+  }
 }

@@ -104,6 +104,11 @@ final class DialledStream {
     }
 
     @Override
+    public boolean isStream() {
+      return decoder != null;
+    }
+
+    @Override
     public void piece(ByteBuf piece, Runnable next) {
       if (decoder == null) {
         refused.piece(piece, next);

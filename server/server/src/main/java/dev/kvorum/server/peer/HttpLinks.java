@@ -2,6 +2,7 @@ package dev.kvorum.server.peer;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.env.Bytes;
 import dev.kvorum.env.World;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.peer.PeerApi;
@@ -218,6 +219,14 @@ public final class HttpLinks implements PeerLinks {
       link.enqueue(message);
     } else if (stranger == null || !stranger.pipeline().offer(message)) {
       local().unreachable(message.to());
+    }
+  }
+
+  @Override
+  public void tell(long member, Bytes note) {
+    PeerLink link = links.get(member);
+    if (link != null) {
+      link.tell(note);
     }
   }
 

@@ -122,8 +122,13 @@ final class LocalEnd {
 
   /// Raft assumes consecutive entries, and would stop this member otherwise.
   void receive(Message message) {
-    boolean isLinkHeartbeat = message instanceof Message.Heartbeat && message.from() == 0 && message.to() == 0;
-    if (stopped || isLinkHeartbeat) {
+    if (stopped) {
+      return;
+    }
+    if (message instanceof Message.Heartbeat ofLink && ofLink.from() == 0 && ofLink.to() == 0) {
+      if (!ofLink.context().isEmpty()) {
+        member.told(ofLink.context());
+      }
       return;
     }
     if (message instanceof Message.Append append && !isConsecutive(append)) {

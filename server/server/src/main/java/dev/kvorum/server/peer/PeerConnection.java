@@ -12,6 +12,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
@@ -211,7 +212,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements HttpS
       informational = head.status().codeClass() == HttpStatusClass.INFORMATIONAL;
       persistent = HttpUtil.isKeepAlive(head);
       if (!informational) {
-        reader.head(head.status().code(), head.headers());
+        takeHead(head, reader);
       }
     }
     if (message instanceof HttpContent content) {
@@ -221,6 +222,14 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements HttpS
         ahead.add(content);
         deliver();
       }
+    }
+  }
+
+  private void takeHead(HttpResponse head, AnswerReader by) {
+    by.head(head.status().code(), head.headers());
+    if (reader == by && by.isStream() && HttpUtil.isTransferEncodingChunked(head)) {
+      persistent = false;
+      channel.pipeline().replace(HttpClientCodec.class, "chunks", new ChunkDecoder());
     }
   }
 

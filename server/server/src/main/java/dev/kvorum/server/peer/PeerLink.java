@@ -1,5 +1,6 @@
 package dev.kvorum.server.peer;
 
+import dev.kvorum.env.Bytes;
 import dev.kvorum.member.metrics.Counter;
 import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.peer.PeerQuestion;
@@ -113,6 +114,14 @@ final class PeerLink {
           .addKeyValue("remote-peer-active", status.isActive())
           .log("dropped internal Raft message since sending buffer is full");
       local.unreachable(remote);
+    }
+  }
+
+  /// A note is the context of a link heartbeat, which etcd drops unread. On the raft loop.
+  void tell(Bytes note) {
+    AttachedStream stream = messagesOut.get();
+    if (stream != null && stream.offer(Outgoing.of(new Message.Heartbeat(0, 0, 0, 0, note)))) {
+      stream.flush();
     }
   }
 

@@ -2,6 +2,7 @@ package dev.kvorum.sim.net;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Cancellable;
 import dev.kvorum.healing.join.StartupLinks;
 import dev.kvorum.member.peer.PeerApi;
@@ -139,6 +140,24 @@ public final class SimLinks implements PeerLinks {
   public void flush() {
     unflushed.forEach(this::send);
     unflushed.clear();
+  }
+
+  @Override
+  public void tell(long member, Bytes note) {
+    long to = network.addressOf(member);
+    if (network.isSilent(to) || endOf(member) == null || network.isCut(self, to)) {
+      return;
+    }
+    for (long delay : network.arrivals(self, to, true)) {
+      scheduler.after(delay, () -> deliver(member, note));
+    }
+  }
+
+  private void deliver(long member, Bytes note) {
+    SimLinks end = endOf(member);
+    if (end != null && !network.isCut(self, end.self)) {
+      end.service().told(note);
+    }
   }
 
   private void deliver(Message message) {
