@@ -119,9 +119,10 @@ find_own_java() {
 
 # Nothing of the JVM's own may reach stdout or stderr. The flight recorder takes "off" for the most detailed level, and
 # would format each event. The start-up caches must hold no machine code, which would be for the build machine.
+# Without a relocation, half of a cache's pages stay unchanged, so the kernel need not copy them, and can drop them.
 jvm_options="-Xlog:disable -Xlog:all=off -Xlog:jfr+event=error,jfr+system+event=error:stderr
   -XX:-PrintWarnings -XX:+DisplayVMOutputToStderr -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError
-  -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching
+  -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching -XX:ArchiveRelocationMode=0
   --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
   -Dfile.encoding=UTF-8 -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8"
 

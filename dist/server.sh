@@ -10,9 +10,8 @@ buffers="-Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=7 -Dio.g
 # keeps unless it is told to trim.
 compiler="-XX:FreqInlineSize=100 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=8 -XX:TrimNativeHeapInterval=10000"
 
-# The start-up cache is tied to these options. Without a relocation, half of the cache's pages stay unchanged, so the
-# kernel can share and drop them.
-server_options="$jvm_options -XX:+UseCompactObjectHeaders -XX:ArchiveRelocationMode=0 $compiler
+# The start-up cache is tied to these options.
+server_options="$jvm_options -XX:+UseCompactObjectHeaders $compiler
   -Dslf4j.provider=dev.kvorum.daemon.log.LogProvider -Dslf4j.internal.verbosity=ERROR
   -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled $buffers"
 

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"kvorum.dev/interop/harness"
 )
@@ -30,6 +31,33 @@ func TestTheCompilerFollowsTheMachineUnlessTheUserSelectsOne(t *testing.T) {
 	o := harness.Run(patience, "", []string{"KVORUM_COMPILER=fast"}, harness.Subject(), "--help")
 	if o.Status != 1 || !strings.Contains(o.Stderr, "KVORUM_COMPILER takes c1 or c2, not fast") {
 		t.Errorf("status %d\n%s", o.Status, o.Stderr)
+	}
+}
+
+// The JDK does not promise this use of its training data, so each new release must pass.
+func TestAQuietMemberRunsItsRequestsInCompiledCodeWithoutProfiling(t *testing.T) {
+	m := harness.NewMember(t, "ours", harness.Subject())
+	compiled := filepath.Join(t.TempDir(), "compiled")
+	m.Env = append(os.Environ(), "KVORUM_COMPILER=c2", "KVORUM_JAVA_OPTS=-Xlog:jit+compilation=debug:"+compiled)
+	m.Start(t)
+	client := m.Client(t)
+	for range 300 {
+		_, err := client.Put(t.Context(), "key", "value")
+		harness.Must(t, err)
+	}
+	for _, method := range []string{"RaftLoop::afterBatch", "LogLoop::syncBatch", "ApplyLoop::applyRequest"} {
+		level := regexp.MustCompile(` (\d) +[a-z.]+\.` + method + ` `)
+		var found [][]string
+		for deadline := time.Now().Add(patience); len(found) == 0 && time.Now().Before(deadline); {
+			_, err := client.Put(t.Context(), "key", "value")
+			harness.Must(t, err)
+			log, err := os.ReadFile(compiled)
+			harness.Must(t, err)
+			found = level.FindAllStringSubmatch(string(log), -1)
+		}
+		if len(found) == 0 || found[0][1] != "2" {
+			t.Errorf("%s is not compiled at level 2: %q", method, found)
+		}
 	}
 }
 

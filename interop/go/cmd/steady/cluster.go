@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"net/http"
 	"slices"
 	"time"
@@ -37,17 +36,6 @@ func (c cluster) client() (*clientv3.Client, error) {
 		Endpoints: c.urls, TLS: c.tls, Logger: zap.NewNop(),
 		DialKeepAliveTime: 30 * time.Second, DialKeepAliveTimeout: 10 * time.Second,
 	})
-}
-
-// putter returns a function that puts the value to a random key.
-func (c cluster) putter(keys int, value string) (func() error, error) {
-	client, err := c.client()
-	return func() error {
-		ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
-		defer cancel()
-		_, err := client.Put(ctx, key(rand.IntN(keys)), value)
-		return err
-	}, err
 }
 
 // awaitHealthy returns when the first of these members is healthy.

@@ -1,7 +1,7 @@
 // Steady is the client side of `bench/run steady`, `crowd` and `cold-tls`. It
 // uses etcd's Go client, so the servers receive the frames that users send.
 //
-//	steady [-rate N] [-keys N] [-value-size N] [-certificates DIR] URL...
+//	steady [-request KIND] [-rate N] [-keys N] [-value-size N] [-certificates DIR] URL...
 //
 // The program prints "ready". It then reads one command from each line of its
 // standard input, and answers with one line of tab-separated fields:
@@ -36,6 +36,7 @@ import (
 func main() {
 	log.SetFlags(0)
 	log.SetPrefix("steady: ")
+	request := flag.String("request", "put", "what is sent in place of each put: txn, get, event or progress")
 	rate := flag.Int("rate", 1000, "puts per second")
 	keys := flag.Int("keys", 10_000, "number of keys")
 	valueBytes := flag.Int("value-size", 256, "bytes per value")
@@ -50,7 +51,7 @@ func main() {
 	if *certificates != "" {
 		members.tls = mutualTLS(*certificates)
 	}
-	session := session{cluster: members, rate: *rate, keys: *keys, value: strings.Repeat("v", *valueBytes)}
+	session := session{cluster: members, request: *request, rate: *rate, keys: *keys, value: strings.Repeat("v", *valueBytes)}
 	fmt.Println("ready")
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		command, argument, _ := strings.Cut(lines.Text(), " ")
@@ -77,6 +78,7 @@ func mutualTLS(dir string) *tls.Config {
 // session is the state between commands.
 type session struct {
 	cluster    cluster
+	request    string
 	rate, keys int
 	value      string
 	load       *load // nil before the first phase
@@ -105,11 +107,11 @@ func (s *session) run(command, argument string) (string, error) {
 	case command == "list":
 		return "", s.cluster.list(s.keys * len(s.value))
 	case command == "phase" && s.load == nil:
-		put, err := s.cluster.putter(s.keys, s.value)
+		request, err := s.cluster.requester(s.request, s.keys, s.value)
 		if err != nil {
 			return "", err
 		}
-		s.load = startLoad(s.rate, argument, put)
+		s.load = startLoad(s.rate, argument, request)
 	case command == "phase":
 		s.load.begin(argument)
 	case command == "stop" && s.load != nil:

@@ -35,6 +35,7 @@ final class Help {
         --members LIST     sizes of the clusters (default 1,3)
         --transport LIST   of plain,tls (default both)
         --rate LIST        puts per second (default 20,200,1000)
+        --request LIST     what takes the place of each put, of put,txn,get,event,progress (default put)
         --cpus X           a CPU quota for each member, such as 0.25 (default none; needs root)
         --parts LIST       of idle,cold,warm,rolling (default all); cold is always measured
         --idle N           seconds without load (default 20)

@@ -32,11 +32,13 @@ public record Steady(
     int rounds,
     Sides sides)
     implements Command {
-  /// @param rate puts per second
-  record Setup(int members, boolean tls, int rate) {
+  /// @param rate requests per second
+  /// @param request its kind, as the client's flag names it
+  record Setup(int members, boolean tls, int rate, String request) {
     String name() {
       String cluster = members == 1 ? "1 member" : members + " members";
-      return "%s, %s, %,d puts/s".formatted(cluster, tls ? "TLS" : "plain", rate);
+      String unit = request.equals("put") ? "puts" : request;
+      return "%s, %s, %,d %s/s".formatted(cluster, tls ? "TLS" : "plain", rate, unit);
     }
   }
 
@@ -61,10 +63,16 @@ public record Steady(
     List<Integer> sizes = arguments.numbers("--members", isCrowd ? "1" : "1,3", 1, 9);
     List<String> transports = isCrowd ? List.of("tls") : arguments.choices("--transport", "plain,tls");
     List<Integer> rates = arguments.numbers("--rate", isCrowd ? "5000" : "20,200,1000", 1, 100_000);
+    List<String> requests =
+        isCrowd || !arguments.has("--request")
+            ? List.of("put")
+            : arguments.choices("--request", "put,txn,get,event,progress");
     List<Setup> setups = new ArrayList<>();
     for (int members : sizes) {
       for (String transport : transports) {
-        rates.forEach(rate -> setups.add(new Setup(members, transport.equals("tls"), rate)));
+        for (int rate : rates) {
+          requests.forEach(request -> setups.add(new Setup(members, transport.equals("tls"), rate, request)));
+        }
       }
     }
     return setups;

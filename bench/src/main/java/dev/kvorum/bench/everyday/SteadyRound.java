@@ -49,6 +49,7 @@ final class SteadyRound {
     }
     List<String> commandLine = new ArrayList<>();
     commandLine.add(program.toString());
+    commandLine.add("-request=" + setup.request());
     commandLine.add("-rate=" + setup.rate());
     commandLine.add("-keys=" + options.keys());
     commandLine.add("-value-size=" + options.valueBytes());

@@ -21,7 +21,9 @@ class SteadyTest {
   void theRowsAreAllCombinationsOfSizeTransportAndRate() {
     assertThat(parse("steady").setups()).hasSize(12).doesNotHaveDuplicates();
     assertThat(parse("steady --members 3 --transport tls --rate 100,1000").setups())
-        .containsExactly(new Setup(3, true, 100), new Setup(3, true, 1000));
+        .containsExactly(new Setup(3, true, 100, "put"), new Setup(3, true, 1000, "put"));
+    assertThat(parse("steady --members 3 --transport tls --rate 20 --request get,progress").setups())
+        .containsExactly(new Setup(3, true, 20, "get"), new Setup(3, true, 20, "progress"));
   }
 
   @Test
@@ -65,6 +67,7 @@ class SteadyTest {
         "steady --rate 100,0",
         "steady --rate 100,",
         "steady --transport ssl",
+        "steady --request list",
         "steady --parts hot",
         "steady --parts cold --seconds 3",
         "steady --clients 5",

@@ -10,7 +10,7 @@ import java.nio.ByteOrder;
 /// only the meta page makes them part of anything.
 final class PageWriter {
   /// Direct memory is scarce. Only a page that is not a leaf can need a longer buffer, which is not kept.
-  private static final int BUFFER_BYTES = 1 << 20;
+  private static final int BUFFER_BYTES = 256 << 10;
 
   /// A write goes on to at most about so many. Linux caches what one call writes in blocks as large as it can, and
   /// then walks all of a block for each page of it written later: after writes of 1 MiB, commits of scattered pages

@@ -253,7 +253,7 @@ final class Replica {
   /// An extension can tell the peers a fuller status.
   private void startExtensions() {
     extensions.forEach(Extension::start);
-    if (statusSource == null) {
+    if (!peerMethods.serves(PeerMonitor.STATUS)) {
       statusSource =
           () ->
               MemberStatus.newBuilder()

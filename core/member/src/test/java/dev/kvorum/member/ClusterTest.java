@@ -341,6 +341,7 @@ class ClusterTest {
     try (LiveCluster cluster = LiveCluster.found(root, 2, UNCHECKED)) {
       long leader = cluster.leader().member.memberId();
       Member follower = cluster.members.get(cluster.members.getFirst().member.memberId() == leader ? 1 : 0).member;
+      cluster.network.carriesNotes = false;
       cluster.network.interceptor = OlderPeer.ETCD::imitate;
       Caller ann = new Caller(null, "ann", "client", Runnable::run).as(new Login("ann", 0));
       MemberPromoteRequest promote = MemberPromoteRequest.newBuilder().setID(1).build();

@@ -35,6 +35,7 @@ class OlderLeaderTest {
   void renewalsAreForwardedInParallelUpToALimit(OlderPeer older, @TempDir Path root) throws Exception {
     try (LiveCluster cluster = LiveCluster.found(root, 3, UnaryOperator.identity())) {
       cluster.leader().grant(1, 600);
+      cluster.network.carriesNotes = false;
       cluster.network.interceptor = member -> holdingRenewals(older.imitate(member));
       LiveMember follower = cluster.follower();
       List<CompletableFuture<byte[]>> responses = new ArrayList<>();

@@ -14,6 +14,7 @@ import dev.kvorum.testing.Await;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -72,6 +73,7 @@ class PeerMonitorTest {
     try (LiveCluster cluster = found()) {
       await(cluster, one -> one.program() == Program.KVORUM);
 
+      cluster.network.carriesNotes = false;
       cluster.network.interceptor = older::imitate;
       long changedNanos = await(cluster, one -> one.program() == program).askedNanos();
       PeerState peer =
@@ -82,6 +84,34 @@ class PeerMonitorTest {
       cluster.network.interceptor = UnaryOperator.identity();
       await(cluster, one -> one.program() == Program.KVORUM && one.report().getFitness() == Fitness.HEALTHY);
     }
+  }
+
+  @Test
+  void aMemberIsAskedOnlyWhileItsNotesAreMissing() throws Exception {
+    try (LiveCluster cluster = found()) {
+      AtomicInteger answers = new AtomicInteger();
+      cluster.network.answerListener = answer -> answers.addAndGet(answer instanceof MemberStatus ? 1 : 0);
+
+      Await.until("a change without a question", () -> isToldOfPut(cluster, answers));
+
+      cluster.network.carriesNotes = false;
+      int before = answers.get();
+      Await.until("questions", () -> answers.get() > before + 4);
+      assertThat(await(cluster, one -> one.link().isUp()).hasAnswered()).isTrue();
+
+      cluster.network.carriesNotes = true;
+      Await.until("a change without a question", () -> isToldOfPut(cluster, answers));
+    }
+  }
+
+  private static boolean isToldOfPut(LiveCluster cluster, AtomicInteger answers) throws Exception {
+    int before = answers.get();
+    for (int i = 0; i < 3; i++) {
+      cluster.members.getLast().put("key", "value");
+      long index = cluster.members.getLast().member.appliedIndex();
+      await(cluster, one -> one.report().getAppliedIndex() >= index);
+    }
+    return answers.get() == before;
   }
 
   @Test

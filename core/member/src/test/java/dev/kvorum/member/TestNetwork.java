@@ -2,6 +2,7 @@ package dev.kvorum.member;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
+import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Loop;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.ThreadLoops;
@@ -34,6 +35,8 @@ public final class TestNetwork {
   public volatile Consumer<Object> answerListener = answer -> {};
   /// Stands between each caller and the member that it asks.
   volatile UnaryOperator<PeerApi> interceptor = UnaryOperator.identity();
+  /// Whether the notes of the monitors arrive.
+  volatile boolean carriesNotes = true;
   private final Map<Long, LocalLinks> running = new ConcurrentHashMap<>();
   private final Set<Long> late = ConcurrentHashMap.newKeySet();
   private final Queue<EtcdError> refusals = new ConcurrentLinkedQueue<>();
@@ -73,6 +76,13 @@ public final class TestNetwork {
         boolean hasEntries = message instanceof Message.Append append && !append.entries().isEmpty();
         if (!hasEntries || !late.contains(message.to())) {
           super.send(message);
+        }
+      }
+
+      @Override
+      public void tell(long member, Bytes note) {
+        if (carriesNotes) {
+          super.tell(member, note);
         }
       }
 

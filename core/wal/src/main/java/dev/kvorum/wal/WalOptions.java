@@ -9,7 +9,7 @@ import dev.kvorum.env.Invariant;
 /// @param unsafeNoSync skips every sync (`--unsafe-no-fsync`): a power loss then loses acknowledged writes
 public record WalOptions(long segmentBytes, int bufferBytes, boolean unsafeNoSync) {
   /// etcd's segment size: 64 million bytes, not 64 MiB.
-  public static final WalOptions DEFAULT = new WalOptions(64_000_000, 1 << 20, false);
+  public static final WalOptions DEFAULT = new WalOptions(64_000_000, 256 << 10, false);
 
   public WalOptions {
     Invariant.check(segmentBytes >= 4096 && segmentBytes % 8 == 0, "segments hold whole frames");

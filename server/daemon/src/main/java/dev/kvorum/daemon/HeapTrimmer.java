@@ -72,8 +72,8 @@ final class HeapTrimmer {
   }
 
   /// A cycle is due after a rest if the heap is a quarter larger than its initial size, and than its smallest size
-  /// since the last cycle. After a long rest, it is due for a large or idle heap, unless the last cycle found the heap
-  /// at its present size.
+  /// since the last cycle. After a long rest, it is due for a large heap, and for an idle one that has grown,
+  /// unless the last cycle found the heap at its present size.
   boolean isDue(long heapBytes, long restedNanos, long idleNanos) {
     smallestBytes = Math.min(smallestBytes, heapBytes);
     long baseBytes = Math.max(smallestBytes, initialBytes);

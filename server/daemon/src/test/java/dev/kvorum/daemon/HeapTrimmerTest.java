@@ -37,11 +37,16 @@ class HeapTrimmerTest {
 
   @Test
   void theHeapOfAnIdleMemberIsTrimmedUntilItStopsShrinking() {
-    assertThat(trimmer.isDue(72 * MB, 60 * SECOND, 9 * SECOND)).isFalse();
-    assertThat(trimmer.isDue(72 * MB, 60 * SECOND, 10 * SECOND)).isTrue();
-    trimmer.cycleEnded(72 * MB, 32 * MB, SECOND / 100);
-    assertThat(trimmer.isDue(32 * MB, 10 * SECOND, 20 * SECOND)).isTrue();
-    trimmer.cycleEnded(32 * MB, 32 * MB, SECOND / 100);
-    assertThat(trimmer.isDue(32 * MB, 3_600 * SECOND, 3_600 * SECOND)).isFalse();
+    assertThat(trimmer.isDue(88 * MB, 60 * SECOND, 9 * SECOND)).isFalse();
+    assertThat(trimmer.isDue(88 * MB, 60 * SECOND, 10 * SECOND)).isTrue();
+    trimmer.cycleEnded(88 * MB, 80 * MB, SECOND / 100);
+    assertThat(trimmer.isDue(80 * MB, 10 * SECOND, 20 * SECOND)).isTrue();
+    trimmer.cycleEnded(80 * MB, 80 * MB, SECOND / 100);
+    assertThat(trimmer.isDue(80 * MB, 3_600 * SECOND, 3_600 * SECOND)).isFalse();
+  }
+
+  @Test
+  void aHeapThatHasNotGrownIsLeftAlone() {
+    assertThat(trimmer.isDue(72 * MB, 3_600 * SECOND, 3_600 * SECOND)).isFalse();
   }
 }

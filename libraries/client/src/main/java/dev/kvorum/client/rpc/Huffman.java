@@ -23,18 +23,23 @@ final class Huffman {
   private static final int[] COUNTS = new int[BITS_MAX + 1];
 
   static {
-    int next = 0;
-    for (int bits = BITS_MIN; bits <= BITS_MAX; bits++) {
-      for (int symbol = 0; symbol < SYMBOLS.length; symbol++) {
-        if (LENGTHS.charAt(symbol) - 'A' + BITS_MIN == bits) {
-          SYMBOLS[next++] = (short) symbol;
-          COUNTS[bits]++;
-        }
-      }
+    for (int symbol = 0; symbol < SYMBOLS.length; symbol++) {
+      COUNTS[bitsOf(symbol)]++;
+    }
+    int[] next = new int[BITS_MAX + 1];
+    for (int bits = BITS_MIN; bits < BITS_MAX; bits++) {
+      next[bits + 1] = next[bits] + COUNTS[bits];
+    }
+    for (int symbol = 0; symbol < SYMBOLS.length; symbol++) {
+      SYMBOLS[next[bitsOf(symbol)]++] = (short) symbol;
     }
   }
 
   private Huffman() {}
+
+  private static int bitsOf(int symbol) {
+    return LENGTHS.charAt(symbol) - 'A' + BITS_MIN;
+  }
 
   /// The text that lies packed between `from` and `to`; up to seven bits at its end are filled up with ones.
   static String read(byte[] packed, int from, int to) throws ProtocolException {

@@ -26,11 +26,12 @@ final class AttachedStream {
 
   private final HttpStream stream;
   private final @Nullable DirectOutput direct;
-  /// Guards `encoder`, `pieces` and all writes. The raft loop never waits for it.
+  /// Guards `encoder`, the pieces and all writes. The raft loop never waits for it.
   private final ReentrantLock writing = new ReentrantLock();
   private final Executor home;
   private final StreamEncoder encoder;
   private final Pieces pieces;
+  private final Pieces directPieces = Pieces.reusing();
   private final Counter sentBytes;
   private final Runnable onLoss;
   private final Backlog waiting;
@@ -80,8 +81,8 @@ final class AttachedStream {
       if (closed || !direct.isReady()) {
         return false;
       }
-      encodeSome();
-      ByteBuf bytes = pieces.take();
+      encodeSome(directPieces);
+      ByteBuf bytes = directPieces.take();
       if (bytes.isReadable()) { // else the connection's loop was quicker, and there is no buffer to release
         sentBytes.add(bytes.readableBytes());
         direct.write(bytes);
@@ -118,7 +119,7 @@ final class AttachedStream {
       return;
     }
     while (!waiting.isEmpty() && stream.isWritable()) {
-      encodeSome();
+      encodeSome(pieces);
       sentBytes.add(pieces.writeTo(stream));
     }
     if (waiting.isEmpty()) {
@@ -128,14 +129,14 @@ final class AttachedStream {
     }
   }
 
-  private void encodeSome() {
+  private void encodeSome(Pieces out) {
     long bytes = 0;
     while (bytes < BATCH_BYTES) {
       Outgoing next = waiting.poll();
       if (next == null) {
         return;
       }
-      encoder.encode(next, pieces);
+      encoder.encode(next, out);
       bytes += next.sizeBytes();
     }
   }

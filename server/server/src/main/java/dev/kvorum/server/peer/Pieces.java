@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A sequence of bytes to send. Short parts are copied into buffers, to save writes. Long parts are passed by
@@ -20,13 +21,25 @@ final class Pieces {
   /// Longer parts are not copied.
   private static final int COPIED_BYTES_MAX = 32 << 10;
 
-  private final ByteBufAllocator allocator;
+  private final IntFunction<ByteBuf> allocate;
   private final List<ByteBuf> pieces = new ArrayList<>();
   private @Nullable ByteBuf gathering;
   private long expectedBytes;
 
   Pieces(ByteBufAllocator allocator) {
-    this.allocator = allocator;
+    this.allocate = allocator::directBuffer;
+  }
+
+  private Pieces(IntFunction<ByteBuf> allocate) {
+    this.allocate = allocate;
+  }
+
+  /// For a few short parts at a time, from threads that need no pool of buffers otherwise. It uses one buffer in the
+  /// heap again whenever that has been released.
+  static Pieces reusing() {
+    ByteBuf kept = Unpooled.buffer(BUFFER_BYTES_MIN);
+    return new Pieces(
+        bytes -> kept.refCnt() == 1 && bytes <= kept.capacity() ? kept.clear().retain() : Unpooled.buffer(bytes));
   }
 
   /// Announces about how many bytes follow, so that the buffers get a fitting size.
@@ -43,7 +56,7 @@ final class Pieces {
     if (gathering == null || gathering.writableBytes() < bytes) {
       int capacity = Math.clamp(Math.max(expectedBytes, bytes + ROOM_BYTES), BUFFER_BYTES_MIN, BUFFER_BYTES_MAX);
       expectedBytes -= capacity;
-      gathering = allocator.directBuffer(capacity);
+      gathering = allocate.apply(capacity);
       pieces.add(gathering);
     }
     return gathering;

@@ -3,7 +3,9 @@ package dev.kvorum.server.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.member.LiveMember;
+import dev.kvorum.member.Member;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.peer.PeerMonitor;
 import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.testing.Await;
@@ -97,6 +99,25 @@ class SocketClusterTest {
 
   private static byte[] value(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void theStatusTravelsOnTheRaftStreams() throws Exception {
+    found();
+    for (TestMember each : members) {
+      Await.until(
+          "the first answers",
+          () -> each.member.peerView().peers().stream().filter(peer -> peer.serves(PeerMonitor.STATUS)).count() == 2);
+    }
+    services.clear(); // no question gets an answer any more
+    Member other = members.getLast().member;
+
+    for (int i = 0; i < 2; i++) {
+      members.getLast().put("key", value("value"));
+      long index = other.appliedIndex();
+      Await.until(
+          "the new status", () -> members.getFirst().member.peerView().of(other.memberId()).appliedIndexMax() >= index);
+    }
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.kvorum.server.peer;
 
 import dev.kvorum.api.EtcdException;
+import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disks;
 import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.member.peer.RemoteCluster;
@@ -71,6 +72,9 @@ public final class StubMember implements PeerService {
   public SnapStore.Receipt receiveDatabase(long index) throws IOException {
     return snapshots.receiveDatabase(index);
   }
+
+  @Override
+  public void told(Bytes note) {}
 
   @Override
   public void unreachable(long member) {

@@ -74,6 +74,9 @@ class SimLinksTest {
     }
 
     @Override
+    public void told(Bytes note) {}
+
+    @Override
     public void unreachable(long member) {
       unreachable.add(member);
     }
