@@ -57,7 +57,7 @@ class SteadyTest {
   @Test
   void theCrowdConnectsOverTlsToOneBusyMember() {
     Steady options = parse("crowd");
-    assertThat(options.setups()).containsExactly(new Setup(1, true, 5000));
+    assertThat(options.setups()).containsExactly(new Setup(1, true, 5000, "put"));
     assertThat(options.crowdClients()).isEqualTo(100);
   }
 
