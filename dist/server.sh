@@ -15,12 +15,10 @@ server_options="$jvm_options -XX:+UseCompactObjectHeaders $compiler
   -Dslf4j.provider=dev.kvorum.daemon.log.LogProvider -Dslf4j.internal.verbosity=ERROR
   -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled $buffers"
 
-# A method that was frequent in the training is compiled by C1 at its 32nd call.
-early_c1="-XX:Tier0InvokeNotifyFreqLog=5 -XX:Tier0ProfileDelayFactor=0.15"
-# That code only counts its calls, and reports the 262,144th. The method is then profiled for 16,384 calls, and goes to
-# C2. A quiet member stays in C1's code for hours, so C1 inlines more than usual.
-late_c2="-XX:Tier2InvokeNotifyFreqLog=18 -XX:Tier2BackedgeNotifyFreqLog=20 -XX:Tier3InvokeNotifyFreqLog=14
-  -XX:C1InlineStackLimit=12 -XX:C1MaxInlineSize=50"
+# A method that was frequent in the training is compiled by C1 at its 64th call. That code only counts its calls, and
+# reports the 262,144th. The method is then profiled for 16,384 calls, and goes to C2.
+early_c1="-XX:Tier0InvokeNotifyFreqLog=6 -XX:Tier0ProfileDelayFactor=0.3"
+late_c2="-XX:Tier2InvokeNotifyFreqLog=18 -XX:Tier2BackedgeNotifyFreqLog=20 -XX:Tier3InvokeNotifyFreqLog=14"
 
 # With less memory, a member is small.
 small_kib=393216

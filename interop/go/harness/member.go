@@ -21,7 +21,7 @@ const readyMessage = "ready to serve client requests"
 const startTimeout = 120 * time.Second
 
 // littleCompiling saves a third of the processor time of a server that lives for
-// seconds: no C2, and no compiling of the trained methods in advance.
+// seconds: no C2, and no early compiling of the trained methods.
 const littleCompiling = "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining"
 
 var memberCount atomic.Int64

@@ -41,14 +41,14 @@ final class Training {
   /// Given by name, because loading the class would put the classes of grpc-java that it uses into the cache.
   private static final String CLIENTS_CLASS = "dev.kvorum.daemon.TrainingClients";
 
-  /// Lets the background checks run within a short session.
-  private static final List<String> FREQUENT_CHECKS =
-      List.of("--scrub-bytes-per-second=1073741824", "--hash-compare-interval=200ms");
+  /// Lets the background checks run within a short session, and commits each write alone, as a quiet member does.
+  private static final List<String> FREQUENT_JOBS =
+      List.of("--scrub-bytes-per-second=134217728", "--hash-compare-interval=1s", "--backend-batch-interval=1ms");
 
-  /// With these, three idle members do in [#IDLE_MILLIS] what one does in three minutes.
-  private static final List<String> SHORT_TICKS = List.of("--heartbeat-interval=5", "--election-timeout=50");
+  /// With these, the work of each tick and each round passes the thresholds of `dist/pack` within [#IDLE_MILLIS].
+  private static final List<String> SHORT_TICKS = List.of("--heartbeat-interval=2", "--election-timeout=20");
 
-  private static final long IDLE_MILLIS = 3_000;
+  private static final long IDLE_MILLIS = 4_000;
   private static final int MEMBERS = 3;
   private static final long START_MILLIS_MAX = 60_000;
   private static final long CLIENTS_SECONDS_MAX = 400;
@@ -71,7 +71,7 @@ final class Training {
     // a cold member under load is slow, and says so
     training.liveAlone(
         "second", false, "--warning-unary-request-duration=1ns", "--warning-apply-duration=1ns", "--snapshot-count=10");
-    training.liveAmongOthers("plain", "http", FREQUENT_CHECKS, ports -> ask(ports, false, ""));
+    training.liveAmongOthers("plain", "http", FREQUENT_JOBS, ports -> ask(ports, false, ""));
     training.liveAmongOthers("idle", "http", SHORT_TICKS, ports -> Thread.sleep(IDLE_MILLIS));
     training.liveAmongOthers("tls", "https", training.tlsFlags(), ports -> ask(ports, true, words[0]));
     System.exit(0);

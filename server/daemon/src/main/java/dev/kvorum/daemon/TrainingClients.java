@@ -68,7 +68,7 @@ final class TrainingClients {
   private static final int CONNECTIONS = 20;
   private static final int IN_FLIGHT = 10;
   private static final int LARGE_LISTS = 120;
-  private static final int LONE_REQUESTS = 100;
+  private static final int LONE_REQUESTS = 120;
 
   /// Of each client under load. Counted, not timed, or a slow machine would build a worse cache: enough for a
   /// request's way to pass the thresholds of `dist/pack`.
@@ -125,12 +125,11 @@ final class TrainingClients {
   }
 
   private void run() throws IOException, InterruptedException {
-    for (int i = 0; i < CONNECTIONS; i++) {
-      connect(ports.getFirst());
-    }
-    everythingOnce(channels.getFirst());
-    for (int port : ports) {
-      loneRequests(connect(port));
+    everythingOnce(connect(ports.getFirst()));
+    if (ports.size() > 1) {
+      for (int port : ports) {
+        loneRequests(connect(port));
+      }
     }
     if (isBusy) {
       load();
@@ -262,7 +261,7 @@ final class TrainingClients {
   private void load() throws IOException, InterruptedException {
     CountDownLatch ended = new CountDownLatch(CONNECTIONS * (IN_FLIGHT + 1));
     for (int i = 0; i < CONNECTIONS; i++) {
-      ManagedChannel channel = channels.get(i);
+      ManagedChannel channel = connect(ports.getFirst());
       if (i % 4 == 0) {
         watch(channel);
       }
