@@ -46,7 +46,9 @@ final class Training {
       List.of("--scrub-bytes-per-second=134217728", "--hash-compare-interval=1s", "--backend-batch-interval=1ms");
 
   /// With these, the work of each tick and each round passes the thresholds of `dist/pack` within [#IDLE_MILLIS].
-  private static final List<String> SHORT_TICKS = List.of("--heartbeat-interval=2", "--election-timeout=20");
+  /// A slow disk would allow no election in that time.
+  private static final List<String> SHORT_TICKS =
+      List.of("--heartbeat-interval=2", "--election-timeout=20", "--unsafe-no-fsync");
 
   private static final long IDLE_MILLIS = 4_000;
   private static final int MEMBERS = 3;
