@@ -488,7 +488,7 @@ class BoltTest {
         }
         tx.commit();
       }
-      assertThat(bolt.pageWriter().buffer().capacity()).isEqualTo(1 << 20);
+      assertThat(bolt.pageWriter().buffer().capacity()).isEqualTo(256 << 10);
       assertSound(bolt);
     }
   }
