@@ -21,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -160,10 +161,24 @@ public final class ReloadedIdentities implements OutsideIdentities {
     verifiers.execute(
         () -> {
           try {
-            inForce.verify(token, reply);
+            verifyByPresentFile(token, reply);
           } finally {
             whenComputed.run();
           }
         });
+  }
+
+  /// The file can change while a token waits for keys.
+  private void verifyByPresentFile(String token, Reply<OutsideIdentity> reply) {
+    MappedIdentities used = inForce;
+    Consumer<OutsideIdentity> verified =
+        identity -> {
+          if (inForce == used) {
+            reply.complete(identity);
+          } else {
+            verifyByPresentFile(token, reply);
+          }
+        };
+    used.verify(token, Reply.of(verified, reply::refuse));
   }
 }

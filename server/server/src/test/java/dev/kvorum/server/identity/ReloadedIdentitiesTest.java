@@ -164,6 +164,21 @@ class ReloadedIdentitiesTest {
   }
 
   @Test
+  void aTokenThatHasWaitedForKeysIsJudgedByThePresentFile() throws Exception {
+    assertThat(submit(issuer.token("shop:orders", END_MILLIS)).get()).isEqualTo("orders");
+    issuer.rotate();
+    CompletableFuture<String> waiting = submit(issuer.token("shop:orders", END_MILLIS));
+
+    write(issuer.identityFile().replace("user: orders", "user: other"));
+    identities.reload();
+    identities.reload();
+    assertThat(waiting).isNotDone();
+    passUntil(1_000, waiting::isDone);
+
+    assertThat(waiting).isCompletedWithValue("other");
+  }
+
+  @Test
   void aFileOfKeysMustBeValidAtTheStartAndIsFollowed() throws Exception {
     Path file = write(issuer.identityFile().replaceFirst("keys-url: .*", "keys-file: keys.json"));
     Files.writeString(directory.resolve("keys.json"), "{}");
