@@ -50,7 +50,7 @@ class SilentPeerTest {
     MemberConfig config = MemberConfig.of("a", Path.of("unused")).withRaft(raft -> raft.withTickNanos(1_000_000));
     List<ClusterMember> others = List.of(ClusterMember.voter(2, List.of("http://b:2380")));
     Links links = new Links();
-    new PeerMonitor(1, links, loop, world.clock(), config, () -> others).start(links);
+    new PeerMonitor(1, links, loop, world.clock(), config, () -> others).start(links, () -> null);
     passFiveRounds();
   }
 
