@@ -110,13 +110,14 @@ class SocketClusterTest {
           () -> each.member.peerView().peers().stream().filter(peer -> peer.serves(PeerMonitor.STATUS)).count() == 2);
     }
     services.clear(); // no question gets an answer any more
+    Member monitor = members.getFirst().member;
     Member other = members.getLast().member;
 
     for (int i = 0; i < 2; i++) {
       members.getLast().put("key", value("value"));
       long index = other.appliedIndex();
       Await.until(
-          "the new status", () -> members.getFirst().member.peerView().of(other.memberId()).appliedIndexMax() >= index);
+          "the new status", () -> monitor.peerView().of(other.memberId()).report().getAppliedIndex() >= index);
     }
   }
 
