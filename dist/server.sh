@@ -15,10 +15,9 @@ server_options="$jvm_options -XX:+UseCompactObjectHeaders $compiler
   -Dslf4j.provider=dev.kvorum.daemon.log.LogProvider -Dslf4j.internal.verbosity=ERROR
   -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled $buffers"
 
-# A method that was frequent in the training is compiled by C1 at its 64th call. That code only counts its calls, and
-# reports the 262,144th. The method is then profiled for 16,384 calls, and goes to C2.
-early_c1="-XX:Tier0InvokeNotifyFreqLog=6 -XX:Tier0ProfileDelayFactor=0.3"
-late_c2="-XX:Tier2InvokeNotifyFreqLog=18 -XX:Tier2BackedgeNotifyFreqLog=20 -XX:Tier3InvokeNotifyFreqLog=14"
+# C1 compiles a method that was frequent in the training at its 64th call, and any other after about 1,000 calls.
+thresholds="-XX:Tier0InvokeNotifyFreqLog=6 -XX:Tier0ProfileDelayFactor=0.3
+  -XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500 -XX:Tier3CompileThreshold=6000"
 
 # With less memory, a member is small.
 small_kib=393216
@@ -100,9 +99,9 @@ choose_collector() {
     return
   fi
   # The heap grows a region at a time while collections are frequent, and the young generation with it.
-  # HeapTrimmer starts the concurrent cycles that shrink it again.
+  # HeapTrimmer starts the concurrent cycles that shrink it again. A refinement thread would wake 20 times a second.
   collector="-XX:+UseG1GC -XX:MaxGCPauseMillis=40 -XX:G1MixedGCCountTarget=64 -XX:G1HeapRegionSize=4m
-    -XX:NewSize=12m -XX:MaxNewSize=${young_kib}k
+    -XX:NewSize=12m -XX:MaxNewSize=${young_kib}k -XX:G1ConcRefinementThreads=0
     -XX:InitialHeapSize=28m -XX:MinHeapSize=24m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=50
     -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 -XX:G1PeriodicGCInterval=300000
     -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:GCTimeRatio=3
@@ -111,16 +110,18 @@ choose_collector() {
   [ "$processors" -ne 1 ] || collector="$collector -XX:MaxTenuringThreshold=0"
 }
 
-# Sets compiler_options by KVORUM_COMPILER, or else by processors and memory_kib. The JDK's TLS needs C2.
+# Sets compiler_options by KVORUM_COMPILER. The default is C1 alone, except for the JDK's TLS, which needs C2.
 choose_compilers() {
-  choice=c2
-  if [ -n "$native_tls" ] && { [ "$processors" -eq 1 ] || [ "${memory_kib:-$small_kib}" -lt "$small_kib" ]; }; then
-    choice=c1
-  fi
-  compiler_options=$early_c1
+  choice=c1
+  [ -n "$native_tls" ] || choice=c2
   case ${KVORUM_COMPILER:-$choice} in
-    c1) compiler_options="$compiler_options -XX:TieredStopAtLevel=1" ;;
-    c2) [ -z "$cache" ] || [ -z "$native_tls" ] || compiler_options="$compiler_options $late_c2" ;;
+    c1) compiler_options="$thresholds -XX:TieredStopAtLevel=1" ;;
+    c2) compiler_options=$thresholds ;;
     *) fail "KVORUM_COMPILER takes c1 or c2, not $KVORUM_COMPILER" ;;
   esac
+  # `etcdctl doctor` recommends C2 to a busy member, unless the user has chosen or the member is too small for it.
+  if [ -z "${KVORUM_COMPILER:-}" ] && [ "$choice" = c1 ] && [ "$processors" -ne 1 ] &&
+    [ "${memory_kib:-$small_kib}" -ge "$small_kib" ]; then
+    compiler_options="$compiler_options -Dkvorum.may.add.c2=true"
+  fi
 }

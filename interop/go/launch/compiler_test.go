@@ -6,26 +6,30 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"kvorum.dev/interop/harness"
 )
 
-func TestTheCompilerFollowsTheMachineUnlessTheUserSelectsOne(t *testing.T) {
-	for _, c := range []struct{ memory, processors, option, choice, level string }{
-		{"2g", "2", "", "", "4"},
-		{"2g", "1", "", "", "1"},
-		{"383m", "8", "", "", "1"},
-		{"2g", "1", "", "c2", "4"},
-		{"2g", "8", "", "c1", "1"},
-		{"2g", "1", "-Dkvorum.tls.native=false", "", "4"}, // the JDK's TLS needs C2
+func TestTheCompilerIsC1UnlessTheUserOrTheJDKsTLSNeedsC2(t *testing.T) {
+	for _, c := range []struct {
+		memory, processors, option, choice, level string
+		mayAddC2                                  bool
+	}{
+		{"2g", "2", "", "", "1", true},
+		{"2g", "1", "", "", "1", false},
+		{"383m", "8", "", "", "1", false},
+		{"2g", "1", "", "c2", "4", false},
+		{"2g", "8", "", "c1", "1", false},
+		{"2g", "2", "-Dkvorum.tls.native=false", "", "4", false},
 	} {
-		options := "KVORUM_JAVA_OPTS=-XX:ActiveProcessorCount=" + c.processors + " " + c.option
-		env := []string{"KVORUM_MEMORY=" + c.memory, "KVORUM_COMPILER=" + c.choice, options + " -XX:+PrintFlagsFinal -version"}
+		options := "KVORUM_JAVA_OPTS=-XX:ActiveProcessorCount=" + c.processors + " " + c.option +
+			" -XX:+PrintFlagsFinal -XshowSettings:properties -version"
+		env := []string{"KVORUM_MEMORY=" + c.memory, "KVORUM_COMPILER=" + c.choice, options}
 		o := harness.Run(patience, "", env, harness.Subject())
 		level := regexp.MustCompile(`TieredStopAtLevel += (\d)`).FindStringSubmatch(o.Stdout + o.Stderr)
-		if o.Status != 0 || level == nil || level[1] != c.level {
-			t.Errorf("%v: status %d, %v", c, o.Status, level)
+		mayAddC2 := strings.Contains(o.Stderr, "kvorum.may.add.c2 = true")
+		if o.Status != 0 || level == nil || level[1] != c.level || mayAddC2 != c.mayAddC2 {
+			t.Errorf("%v: status %d, %v, %v", c, o.Status, level, mayAddC2)
 		}
 	}
 	o := harness.Run(patience, "", []string{"KVORUM_COMPILER=fast"}, harness.Subject(), "--help")
@@ -35,28 +39,23 @@ func TestTheCompilerFollowsTheMachineUnlessTheUserSelectsOne(t *testing.T) {
 }
 
 // The JDK does not promise this use of its training data, so each new release must pass.
-func TestAQuietMemberRunsItsRequestsInCompiledCodeWithoutProfiling(t *testing.T) {
+// A method that the training has missed would be compiled only after 1,000 calls. So would all methods, if a JDK
+// ignored the list in the start-up cache.
+func TestThePathOfAPutIsCompiledAfterFewPuts(t *testing.T) {
 	m := harness.NewMember(t, "ours", harness.Subject())
 	compiled := filepath.Join(t.TempDir(), "compiled")
-	m.Env = append(os.Environ(), "KVORUM_COMPILER=c2", "KVORUM_JAVA_OPTS=-Xlog:jit+compilation=debug:"+compiled)
+	m.Env = append(os.Environ(), "KVORUM_JAVA_OPTS=-Xbatch -Xlog:jit+compilation=debug:"+compiled)
 	m.Start(t)
 	client := m.Client(t)
-	for range 300 {
+	for range 150 {
 		_, err := client.Put(t.Context(), "key", "value")
 		harness.Must(t, err)
 	}
+	log, err := os.ReadFile(compiled) // with -Xbatch, a caller waits for its compilation
+	harness.Must(t, err)
 	for _, method := range []string{"RaftLoop::afterBatch", "LogLoop::syncBatch", "ApplyLoop::applyRequest"} {
-		level := regexp.MustCompile(` (\d) +[a-z.]+\.` + method + ` `)
-		var found [][]string
-		for deadline := time.Now().Add(patience); len(found) == 0 && time.Now().Before(deadline); {
-			_, err := client.Put(t.Context(), "key", "value")
-			harness.Must(t, err)
-			log, err := os.ReadFile(compiled)
-			harness.Must(t, err)
-			found = level.FindAllStringSubmatch(string(log), -1)
-		}
-		if len(found) == 0 || found[0][1] != "2" {
-			t.Errorf("%s is not compiled at level 2: %q", method, found)
+		if !regexp.MustCompile(` 1 +[a-z.]+\.` + method + ` `).Match(log) {
+			t.Errorf("%s is not compiled without profiling", method)
 		}
 	}
 }

@@ -22,6 +22,7 @@ import dev.kvorum.inspect.common.Inspection;
 import dev.kvorum.inspect.coordination.CoordinationService;
 import dev.kvorum.inspect.diagnosis.DiagnosisService;
 import dev.kvorum.inspect.diagnosis.SecurityFiles;
+import dev.kvorum.inspect.diagnosis.ServerProgram;
 import dev.kvorum.inspect.keyspace.KeyspaceService;
 import dev.kvorum.member.Extension;
 import dev.kvorum.member.MemberView;
@@ -37,17 +38,16 @@ public final class InspectionServices implements Extension {
   private final CoordinationService coordination;
   private final DiagnosisService diagnosis;
 
-  /// @param release the version of Kvorum
   /// @param backup null if the member keeps none
   /// @param recovery null for a member without a peer port
   public InspectionServices(
-      MemberView local, String release, SecurityFiles files, @Nullable ContinuousBackup backup,
+      MemberView local, ServerProgram program, SecurityFiles files, @Nullable ContinuousBackup backup,
       @Nullable RecoveryView recovery) {
     Inspection inspection = new Inspection(local);
     this.keyspace = new KeyspaceService(inspection);
     this.activity = new ActivityService(inspection);
     this.coordination = new CoordinationService(inspection);
-    this.diagnosis = new DiagnosisService(inspection, activity.recorder(), release, files, backup, recovery);
+    this.diagnosis = new DiagnosisService(inspection, activity.recorder(), program, files, backup, recovery);
   }
 
   /// Takes the requests that have ended.

@@ -20,6 +20,7 @@ import dev.kvorum.api.v3lockpb.LockRequest;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.inspect.coordination.CoordinationService;
 import dev.kvorum.inspect.diagnosis.SecurityFiles;
+import dev.kvorum.inspect.diagnosis.ServerProgram;
 import dev.kvorum.member.Extension;
 import dev.kvorum.member.LiveCluster;
 import dev.kvorum.member.LiveMember;
@@ -43,7 +44,8 @@ class CoordinationTest {
   private static final Caller ROOT = caller("10.0.0.1:1", "root");
   private static final Caller ANN = caller("10.0.0.2:2", "ann");
   private static final Extension.Factory INSPECTION =
-      (local, actions) -> List.of(new InspectionServices(local, "", SecurityFiles.NONE, null, null));
+      (local, actions) ->
+          List.of(new InspectionServices(local, new ServerProgram("", false), SecurityFiles.NONE, null, null));
 
   @TempDir Path directory;
 

@@ -66,10 +66,18 @@ final class Signals {
     for (String name : IGNORED) {
       Signal signal = named(name);
       if (signal != null) {
-        Signal.handle(signal, SignalHandler.SIG_IGN);
+        ignoreUnlessHandled(signal);
       }
     }
     return signals;
+  }
+
+  /// A profiler that the JVM has loaded as an agent keeps its handler of SIGPROF.
+  private static void ignoreUnlessHandled(Signal signal) {
+    SignalHandler before = Signal.handle(signal, SignalHandler.SIG_IGN);
+    if (before != SignalHandler.SIG_DFL) {
+      Signal.handle(signal, before);
+    }
   }
 
   /// Null if this system has no such signal. macOS lacks SIGPWR, and Windows has few signals.

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import sun.misc.Signal;
 
 /// Sends signals to a process of its own.
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs GNU env and the signals of Linux")
@@ -27,6 +28,9 @@ class SignalsTest {
   /// What is signalled. Its lines: `here`, then what it hears, and when.
   static final class Server {
     public static void main(String[] words) {
+      if (words[0].equals("profiled")) {
+        Signal.handle(new Signal("PROF"), signal -> System.out.println("sample"));
+      }
       Signals signals = Signals.catching(cause -> end("at the start", cause));
       if (words[0].equals("started")) {
         signals.started();
@@ -92,6 +96,14 @@ class SignalsTest {
       server.send("TERM");
       assertThat(server.output.readLine()).isEqualTo("terminated at work");
       assertThat(server.status()).as("dead of SIGTERM").isEqualTo(128 + 15);
+    }
+  }
+
+  @Test
+  void aProfilerKeepsItsSignal() throws Exception {
+    try (Running server = Running.of("", "profiled")) {
+      server.send("PROF");
+      assertThat(server.output.readLine()).isEqualTo("sample");
     }
   }
 

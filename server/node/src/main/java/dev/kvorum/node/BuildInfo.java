@@ -1,5 +1,6 @@
 package dev.kvorum.node;
 
+import dev.kvorum.inspect.diagnosis.ServerProgram;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.metrics.MetricsRegistry;
 import java.io.IOException;
@@ -12,6 +13,9 @@ import java.util.Locale;
 public final class BuildInfo {
   private static final String SHA_PROPERTY = "kvorum.git.sha";
 
+  /// Set by the launcher, which chooses the compilers.
+  private static final String C2_PROPERTY = "kvorum.may.add.c2";
+
   private BuildInfo() {}
 
   /// Kvorum's own version.
@@ -21,6 +25,10 @@ public final class BuildInfo {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  static ServerProgram program() {
+    return new ServerProgram(release(), Boolean.getBoolean(C2_PROPERTY));
   }
 
   public static void addTo(MetricsRegistry registry) {

@@ -235,7 +235,7 @@ public final class Node implements AutoCloseable {
       RunningMember commands = succession == null ? null : succession.extension(local, actions);
       ContinuousBackup backup = target == null ? null : new ContinuousBackup(local, target);
       InspectionServices inspection =
-          new InspectionServices(local, BuildInfo.release(), environment.files(), backup, commands);
+          new InspectionServices(local, BuildInfo.program(), environment.files(), backup, commands);
       QuotaReload reload = source == null ? null : new QuotaReload(local, source, quotas);
       return Stream.<@Nullable Extension>of(healing, commands, backup, inspection, reload)
           .filter(Objects::nonNull).toList();

@@ -43,6 +43,7 @@ public enum Problem {
   BACKUP_KEYS_DIFFER,
   RECOVERY_AT_RISK,
   NO_COMPACTION,
+  BUSY_WITHOUT_C2,
   EVEN_VOTERS;
 
   /// The stable name for scripts, such as `slow-disk`.

@@ -3,8 +3,11 @@ package dev.kvorum.api.doctor;
 import dev.kvorum.api.doctor.MemberFacts.Shortages;
 import java.util.List;
 
-/// Members that lack memory or disk space.
+/// Members that lack memory, disk space or the optimizing compiler.
 final class ShortageRules {
+  /// At this rate, a member that has only C1 takes about a third of a processor.
+  private static final long BUSY_REQUESTS_PER_SECOND = 10_000;
+
   private ShortageRules() {}
 
   static void check(ClusterFacts cluster, List<Finding> findings) {
@@ -17,6 +20,9 @@ final class ShortageRules {
         findings.add(keysAtLimit(cluster, member));
       } else if (shortages.memoryRefusals() > 0) {
         findings.add(refusals(member, shortages.memoryRefusals()));
+      }
+      if (shortages.requestsPerSecondWithoutC2() >= BUSY_REQUESTS_PER_SECOND) {
+        findings.add(busyWithoutC2(member, shortages.requestsPerSecondWithoutC2()));
       }
     }
   }
@@ -46,6 +52,17 @@ final class ShortageRules {
             + " in the last " + Figures.time(Shortages.REFUSAL_SECONDS) + ". Clients get \"too many requests\".",
         "Raise the memory limit and restart the member, or send fewer large requests at once. The command shows who"
             + " sends the most.",
+        member.etcdctl("top"));
+  }
+
+  private static Finding busyWithoutC2(ExaminedMember member, long perSecond) {
+    return new Finding(
+        Problem.BUSY_WITHOUT_C2, false, member.id(),
+        "Member " + member.label() + " has served " + Figures.count(perSecond, "request", "requests")
+            + " per second for a minute, without the JVM's optimizing compiler.",
+        "If this load is usual, restart the member with KVORUM_COMPILER=c2. It then needs less CPU time under heavy"
+            + " load, and more under light load. KVORUM_COMPILER=c1 keeps the present compiler, and ends this finding."
+            + " The command shows who sends the most.",
         member.etcdctl("top"));
   }
 }

@@ -628,9 +628,17 @@ class DoctorTest {
 
   @Test
   void lowMemoryIsCriticalWhenItStopsAllPuts() {
-    leader.shortages = new Shortages(1, false, true);
-    follower.shortages = new Shortages(1, true, false);
+    leader.shortages = new Shortages(1, false, true, 0);
+    follower.shortages = new Shortages(1, true, false, 0);
     assertFound("low-memory!", "disk-full", "low-memory");
+  }
+
+  @Test
+  void aBusyMemberIsToldOfTheOptimizingCompiler() {
+    leader.shortages = new Shortages(0, false, false, 10_000);
+    follower.shortages = new Shortages(0, false, false, 9_999);
+    assertFound("busy-without-c2");
+    assertThat(findings().get(0).advice()).contains("KVORUM_COMPILER=c2");
   }
 
   @Test

@@ -162,7 +162,9 @@ record ClusterReport(MemberView local, FactsSurvey.Result survey, boolean isRoot
             .toList(),
         told.getIsDamaged(),
         new MemberFacts.Events(told.getLeaderChanges(), told.getHasMismatch()),
-        new MemberFacts.Shortages(told.getMemoryRefusals(), told.getAreKeysAtLimit(), told.getIsDiskFull()),
+        new MemberFacts.Shortages(
+            told.getMemoryRefusals(), told.getAreKeysAtLimit(), told.getIsDiskFull(),
+            told.getRequestsPerSecondWithoutC2()),
         quotas.factsOf(told),
         new DelayFacts(told.getDelaysList().stream().map(this::decode).toList(), told.getHasLackedLeader()),
         new NetworkFacts(

@@ -38,7 +38,7 @@ public final class DiagnosisService {
   private final @Nullable ContinuousBackup backup;
 
   public DiagnosisService(
-      Inspection inspection, ActivityRecorder activity, String release, SecurityFiles files,
+      Inspection inspection, ActivityRecorder activity, ServerProgram program, SecurityFiles files,
       @Nullable ContinuousBackup backup, @Nullable RecoveryView recovery) {
     this.inspection = inspection;
     this.local = inspection.local();
@@ -46,7 +46,7 @@ public final class DiagnosisService {
     this.sampler = new Sampler(local);
     this.backup = backup;
     this.survey =
-        new FactsSurvey(inspection, new LocalFacts(local, sampler, activity, release, files, backup, recovery));
+        new FactsSurvey(inspection, new LocalFacts(local, sampler, activity, program, files, backup, recovery));
     local.answer(
         TIMELINE, (query, reply) -> reply.complete(Timelines.of(sampler.readings(), sampler.nowMillis())));
   }

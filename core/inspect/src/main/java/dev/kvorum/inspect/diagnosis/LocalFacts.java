@@ -34,19 +34,19 @@ final class LocalFacts {
   private final MemberView local;
   private final Sampler sampler;
   private final ActivityRecorder activity;
-  private final String release;
+  private final ServerProgram program;
   private final SecurityFiles files;
   private final @Nullable ContinuousBackup backup;
   private final @Nullable RecoveryView recovery;
   private final long startedAtNanos;
 
   LocalFacts(
-      MemberView local, Sampler sampler, ActivityRecorder activity, String release, SecurityFiles files,
+      MemberView local, Sampler sampler, ActivityRecorder activity, ServerProgram program, SecurityFiles files,
       @Nullable ContinuousBackup backup, @Nullable RecoveryView recovery) {
     this.local = local;
     this.sampler = sampler;
     this.activity = activity;
-    this.release = release;
+    this.program = program;
     this.files = files;
     this.backup = backup;
     this.recovery = recovery;
@@ -71,7 +71,7 @@ final class LocalFacts {
             .setClusterId(local.clusterId())
             .setMemberId(local.memberId())
             .setVersion(local.config().serverVersion())
-            .setRelease(release)
+            .setRelease(program.release())
             .setAllowsCommands(local.config().healing().allowsCommands())
             .setInitialMembers(local.config().cluster().initial().size())
             .setIsDamaged(local.needsReplacement());
@@ -168,6 +168,9 @@ final class LocalFacts {
         .setMemoryRefusals(Math.max(0, now.memoryRefusals() - from.memoryRefusals()))
         .setAreKeysAtLimit(local.storage().areKeysAtLimit())
         .setIsDiskFull(sampler.freeDiskBytes() < MemberFacts.Shortages.FREE_BYTES_MIN);
+    if (program.mayAddC2()) {
+      facts.setRequestsPerSecondWithoutC2(now.requestsPerSecond(earlier, MemberFacts.Shortages.LOAD_SECONDS));
+    }
   }
 
   private void addDelays(PeerFacts.Builder facts, Reading now, List<Reading> earlier) {
