@@ -15,9 +15,9 @@ server_options="$jvm_options -XX:+UseCompactObjectHeaders $compiler
   -Dslf4j.provider=dev.kvorum.daemon.log.LogProvider -Dslf4j.internal.verbosity=ERROR
   -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled $buffers"
 
-# C1 compiles a method that was frequent in the training at its 64th call, and any other after about 1,000 calls.
-thresholds="-XX:Tier0InvokeNotifyFreqLog=6 -XX:Tier0ProfileDelayFactor=0.3
-  -XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500 -XX:Tier3CompileThreshold=6000"
+# C1 compiles a method that was frequent in the training at its 64th call, and any other after the JVM's 200 calls. An
+# event loop is called only once, so its turns count.
+thresholds="-XX:Tier0InvokeNotifyFreqLog=6 -XX:Tier0ProfileDelayFactor=0.3 -XX:Tier3BackEdgeThreshold=1000"
 
 # With less memory, a member is small.
 small_kib=393216

@@ -39,7 +39,7 @@ func TestTheCompilerIsC1UnlessTheUserOrTheJDKsTLSNeedsC2(t *testing.T) {
 }
 
 // The JDK does not promise this use of its training data, so each new release must pass.
-// A method that the training has missed would be compiled only after 1,000 calls. So would all methods, if a JDK
+// A method that the training has missed would be compiled only after 200 calls. So would all methods, if a JDK
 // ignored the list in the start-up cache.
 func TestThePathOfAPutIsCompiledAfterFewPuts(t *testing.T) {
 	m := harness.NewMember(t, "ours", harness.Subject())

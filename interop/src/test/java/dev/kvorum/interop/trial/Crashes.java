@@ -41,7 +41,6 @@ final class Crashes implements Trial {
             node.usePeerTls();
             node.peerRelay();
             node.enableFailpoints();
-            node.setVariable("KVORUM_COMPILER", "c1"); // a process lives for seconds, so C2 would only cost time
           });
       try (SteadyWriter writer = new SteadyWriter(cluster.leader())) {
         return new Rounds(cluster, writer, stage.random()).run(stage.times());
