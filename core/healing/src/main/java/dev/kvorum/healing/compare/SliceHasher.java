@@ -3,10 +3,12 @@ package dev.kvorum.healing.compare;
 import com.google.protobuf.ByteString;
 import dev.kvorum.api.healingpb.RecordHash;
 import dev.kvorum.api.healingpb.SliceHash;
+import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.state.keys.HistoryScan;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.keys.Revision;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /// Hashes the records of one slice. Members of all versions must compute the same hash.
@@ -25,11 +27,11 @@ final class SliceHasher {
     this.listsRecords = listsRecords;
   }
 
-  /// Can wait for the disk, and fails as [HistoryScan#read] does.
+  /// Can wait for the disk, and fails as [HistoryScan#visit] does.
   static SliceHash hash(KvView view, RevisionRange range, long compactRevision, boolean listsRecords)
       throws CorruptionException {
     SliceHasher hasher = new SliceHasher(listsRecords);
-    Revision end = scan(range, compactRevision).read(view, hasher::add);
+    Revision end = scan(range, compactRevision).visit(view, hasher::add);
     return hasher.slice.setEnd(RevisionRange.encode(end)).build();
   }
 
@@ -38,16 +40,16 @@ final class SliceHasher {
     return new HistoryScan(range.from(), range.to(), compactRevision, ROWS_MAX, BYTES_MAX);
   }
 
-  private void add(HistoryScan.Row row) {
+  private void add(Revision revision, boolean isTombstone, byte[] record, int length) {
     crc.reset();
-    crc.update(row.record().array());
-    long hash = crc.getValue() << 1 | (row.isTombstone() ? 1 : 0);
-    slice.setHash(mix(mix(mix(slice.getHash(), row.revision().main()), row.revision().sub()), hash));
+    crc.update(record, 0, length);
+    long hash = crc.getValue() << 1 | (isTombstone ? 1 : 0);
+    slice.setHash(mix(mix(mix(slice.getHash(), revision.main()), revision.sub()), hash));
     if (listsRecords) {
-      byte[] key = row.key().array();
+      byte[] key = new HistoryScan.Row(revision, isTombstone, Bytes.wrap(Arrays.copyOf(record, length))).key().array();
       slice.addRecords(
           RecordHash.newBuilder()
-              .setId(RevisionRange.encode(row.revision()))
+              .setId(RevisionRange.encode(revision))
               .setHash(hash)
               .setKey(ByteString.copyFrom(key, 0, Math.min(key.length, KEY_BYTES_MAX)))
               .setIsKeyTruncated(key.length > KEY_BYTES_MAX));

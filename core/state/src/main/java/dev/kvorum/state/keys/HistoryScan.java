@@ -6,6 +6,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.InvariantViolation;
 import dev.kvorum.state.backend.KeepCheck;
+import java.util.Arrays;
 import java.util.function.Consumer;
 
 /// A bounded read of the records that all members must have, however far each has got with its compactions.
@@ -31,16 +32,30 @@ public record HistoryScan(Revision from, Revision to, long compactRevision, int 
     }
   }
 
-  /// Can wait for the disk.
+  @FunctionalInterface
+  public interface RecordVisitor {
+    /// @param record has the stored `mvccpb.KeyValue` in its first `length` bytes, until this method returns
+    void visit(Revision revision, boolean isTombstone, byte[] record, int length);
+  }
+
+  /// As [#visit], with rows that `visitor` may keep.
+  public Revision read(KvView view, Consumer<Row> visitor) throws CorruptionException {
+    return visit(
+        view,
+        (revision, isTombstone, record, length) ->
+            visitor.accept(new Row(revision, isTombstone, Bytes.wrap(Arrays.copyOf(record, length)))));
+  }
+
+  /// Can wait for the disk. It allocates no array for each record, so that a scan causes few collections.
   ///
   /// @return `to`, or the first unread revision if the scan has reached a limit
   /// @throws EtcdException `COMPACTED` if the view is compacted above `compactRevision`
-  public Revision read(KvView view, Consumer<Row> visitor) throws CorruptionException {
+  public Revision visit(KvView view, RecordVisitor visitor) throws CorruptionException {
     if (view.compactRevision() > compactRevision) {
       throw EtcdException.of(EtcdError.COMPACTED);
     }
     KeepCheck keep = view.state().index().keepCheck(compactRevision, false);
-    RevisionReader rows = new RevisionReader(view.state(), from.main(), from.sub());
+    RevisionReader rows = new RevisionReader(view.state(), from.main(), from.sub()).reusingRecords();
     long bytes = 0;
     for (int count = 0; rows.next() && rows.main() <= view.currentRevision(); count++) {
       Revision revision = new Revision(rows.main(), rows.sub());
@@ -50,9 +65,9 @@ public record HistoryScan(Revision from, Revision to, long compactRevision, int 
       if (count == rowsMax || bytes >= bytesMax) {
         return revision;
       }
-      bytes += rows.record().length;
+      bytes += rows.recordLength();
       if (revision.main() > compactRevision || isInForce(rows, keep)) {
-        visitor.accept(new Row(revision, rows.isTombstone(), Bytes.wrap(rows.record())));
+        visitor.visit(revision, rows.isTombstone(), rows.record(), rows.recordLength());
       }
     }
     return to;
@@ -61,7 +76,7 @@ public record HistoryScan(Revision from, Revision to, long compactRevision, int 
   private static boolean isInForce(RevisionReader row, KeepCheck keep) {
     try {
       // A restore marks a bumped revision with an empty record, which belongs to no key.
-      return row.record().length > 0 && keep.isKept(row.record(), row.record().length, row.main(), row.sub());
+      return row.recordLength() > 0 && keep.isKept(row.record(), row.recordLength(), row.main(), row.sub());
     } catch (InvariantViolation malformed) {
       return true; // so that the damage shows as a difference
     }

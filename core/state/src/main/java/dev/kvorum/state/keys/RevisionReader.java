@@ -7,6 +7,7 @@ import dev.kvorum.env.InvariantViolation;
 import dev.kvorum.state.backend.PendingRows;
 import dev.kvorum.state.backend.RevisionKey;
 import dev.kvorum.state.backend.SharedRead;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// The stored rows of a [KvState] in order of revision, deletions included: bolt's first, then those not yet there. Not
@@ -25,6 +26,8 @@ final class RevisionReader {
   private final byte[] key = new byte[RevisionKey.TOMBSTONE_SIZE];
   private int keyLength;
   private byte[] record = new byte[0];
+  private int recordLength;
+  private byte @Nullable [] buffer;
 
   /// Begins at the first row whose main is at least `fromMain`.
   RevisionReader(KvState state, long fromMain) {
@@ -38,6 +41,12 @@ final class RevisionReader {
     this.fromMain = Math.max(0, fromMain);
     this.fromSub = fromSub;
     this.start = RevisionKey.encode(this.fromMain, fromSub);
+  }
+
+  /// Copies all records of bolt into one array, which the next row overwrites.
+  RevisionReader reusingRecords() {
+    buffer = new byte[0];
+    return this;
   }
 
   boolean next() throws CorruptionException {
@@ -62,11 +71,24 @@ final class RevisionReader {
     if (keyLength == RevisionKey.SIZE || keyLength == RevisionKey.TOMBSTONE_SIZE) {
       cursor.copyKey(key, 0);
       if (RevisionKey.isValid(key, keyLength)) {
-        record = parsable(state.read(), cursor.value());
+        takeRecord();
         return;
       }
     }
     throw new CorruptionException(state.read().tx().bolt().path(), 0, "the key bucket has a key that is no revision");
+  }
+
+  private void takeRecord() throws CorruptionException {
+    recordLength = cursor.valueLength();
+    if (buffer == null) {
+      record = parsable(state.read(), cursor.value());
+      return;
+    }
+    if (buffer.length < recordLength) {
+      buffer = new byte[recordLength];
+    }
+    cursor.copyValue(buffer, 0);
+    record = hasFinding(state.read()) ? parsable(state.read(), Arrays.copyOf(buffer, recordLength)) : buffer;
   }
 
   private boolean takeFromPending() {
@@ -80,6 +102,7 @@ final class RevisionReader {
     key[RevisionKey.SIZE] = 't';
     keyLength = pending.isTombstone() ? RevisionKey.TOMBSTONE_SIZE : RevisionKey.SIZE;
     record = pending.record();
+    recordLength = record.length;
     return true;
   }
 
@@ -104,8 +127,13 @@ final class RevisionReader {
     return keyLength == RevisionKey.TOMBSTONE_SIZE;
   }
 
+  /// After [#reusingRecords], the array can be longer than [#recordLength].
   byte[] record() {
     return record;
+  }
+
+  int recordLength() {
+    return recordLength;
   }
 
   /// The record of one put that must be in bolt.
@@ -128,6 +156,11 @@ final class RevisionReader {
       }
     }
     return record;
+  }
+
+  private static boolean hasFinding(SharedRead read) {
+    Checksums checksums = read.tx().bolt().checksums();
+    return checksums != null && checksums.hasFinding();
   }
 
   static CorruptionException missing(SharedRead read, long main, int sub) {
