@@ -57,22 +57,17 @@
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <!-- Signals needs sun.misc.Signal, and no other switch lets javac take it without a warning -->
-              <release combine.self="override"></release>
-              <!-- a javac in Maven's JVM ignores that switch -->
-              <fork>true</fork>
-              <source>25</source>
-              <target>25</target>
-              <compilerArgs combine.children="append">
-                <arg>-XDignore.symbol.file</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
+        <configuration>
+          <!-- Signals needs sun.misc.Signal, and no other switch lets javac take it without a warning -->
+          <release combine.self="override"></release>
+          <!-- a javac in Maven's JVM ignores that switch -->
+          <fork>true</fork>
+          <source>25</source>
+          <target>25</target>
+          <compilerArgs combine.children="append">
+            <arg>-XDignore.symbol.file</arg>
+          </compilerArgs>
+        </configuration>
       </plugin>
     </plugins>
   </build>
