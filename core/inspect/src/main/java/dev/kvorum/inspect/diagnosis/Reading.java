@@ -2,6 +2,8 @@ package dev.kvorum.inspect.diagnosis;
 
 import dev.kvorum.member.peer.Link;
 import dev.kvorum.state.backend.BackendSize;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -17,14 +19,20 @@ record Reading(
     long snapshotAtNanos, int removedMembers, long removedAtNanos, long leaderChanges, long memoryRefusals,
     List<Link> links) {
 
-  /// The reads of this member and the writes of the cluster, since the latest reading that is at least `seconds` old.
-  /// Without such a reading it is 0.
+  /// The rate of this member's reads and the cluster's writes, since the latest reading that is at least `seconds` old.
+  /// Without such a reading it is 0. It is the median of the intervals between the readings, because the commit index
+  /// jumps when a member catches up.
   long requestsPerSecond(List<Reading> earlier, long seconds) {
+    List<Long> rates = new ArrayList<>();
+    Reading later = this;
     for (Reading then : earlier.reversed()) {
-      long passed = TimeUnit.NANOSECONDS.toSeconds(nanos - then.nanos);
-      if (passed >= seconds) {
-        return (reads.count() - then.reads.count() + commitIndex - then.commitIndex) / passed;
+      long requests = later.reads.count() - then.reads.count() + later.commitIndex - then.commitIndex;
+      rates.add(requests * 1_000 / Math.max(1, TimeUnit.NANOSECONDS.toMillis(later.nanos - then.nanos)));
+      if (TimeUnit.NANOSECONDS.toSeconds(nanos - then.nanos) >= seconds) {
+        Collections.sort(rates);
+        return rates.get((rates.size() - 1) / 2);
       }
+      later = then;
     }
     return 0;
   }

@@ -16,8 +16,14 @@ class ReadingTest {
 
   @Test
   void theRateCountsReadsAndCommittedWritesOfTheLastMinute() {
-    List<Reading> earlier = List.of(at(0, 0, 0), at(40, 9_000, 9_000), at(70, 9_000, 9_000));
+    List<Reading> earlier = List.of(at(0, 0, 0), at(40, 9_000, 9_000), at(70, 9_300, 12_000));
     assertThat(at(100, 9_600, 15_000).requestsPerSecond(earlier, 60)).isEqualTo(110);
+  }
+
+  @Test
+  void catchingUpIsNoLoad() {
+    List<Reading> earlier = List.of(at(0, 0, 0), at(20, 0, 5_000_000), at(40, 0, 5_000_200));
+    assertThat(at(60, 0, 5_000_400).requestsPerSecond(earlier, 60)).isEqualTo(10);
   }
 
   @Test

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The [StatusNote]s between this member and one other. Owned by the loop of the [PeerMonitor].
 ///
-/// A note proves as much as the answer to a question: that the link works in both directions, how long a round trip
-/// takes, and how old the status is at most. Notes can be lost, so a status is repeated until the other member has it.
+/// A note shows that the Raft streams work in both directions, how long a round trip takes, and how old the status is
+/// at most. Notes can be lost, so a status is repeated until the other member has it.
 final class NoteExchange {
   private final long validNanos;
   private @Nullable StatusNote received;

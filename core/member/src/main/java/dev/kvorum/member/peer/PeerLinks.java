@@ -44,6 +44,12 @@ public interface PeerLinks {
   /// Since when, on the member's clock, `member` has been within reach without a break, or [#INACTIVE].
   long activeSinceNanos(long member);
 
+  /// Whether `member` has failed the latest periodic request. Its Raft streams may still work, because a proxy, a
+  /// firewall or an expired certificate can stop new requests and leave old connections open.
+  default boolean hasFailedProbe(long member) {
+    return false;
+  }
+
   /// Sends a request to another member. `reply` is completed exactly once, on any thread: with the member's response or
   /// error, or with `UNAVAILABLE` after `timeoutNanos`.
   <A> void ask(long member, PeerQuestion<A> question, long timeoutNanos, Reply<A> reply);

@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
 /// member runs and serves, and its health and progress. Owned by the raft loop, which never waits for the disk.
 ///
 /// In each round, members that know each other to run Kvorum send each other a note ([NoteExchange]). A member whose
-/// notes do not arrive is asked instead, which costs several times as much.
+/// notes do not arrive is asked instead, which costs several times as much. So is a member that has failed a probe,
+/// because its notes do not show that it accepts requests, such as the lease renewals that a leader gets.
 ///
 /// A question does not wait for the one before, so a link that comes back is noticed at the next round. A member
 /// without a connection gets one question at a time: a paused member, or a proxy before a cut link, queues the
@@ -210,7 +211,10 @@ public final class PeerMonitor {
     }
     long nowNanos = clock.nanos();
     NoteExchange.Told told = notes.take(note, nowNanos);
-    if (told != null && record.told(told.sinceNanos(), nowNanos) && record.answered(told.status())) {
+    if (told == null || links.hasFailedProbe(note.getMemberId())) {
+      return;
+    }
+    if (record.told(told.sinceNanos(), nowNanos) && record.answered(told.status())) {
       keep(note.getMemberId(), told.status().getReport(), told.sinceNanos());
     }
   }

@@ -255,6 +255,12 @@ public final class HttpLinks implements PeerLinks {
   }
 
   @Override
+  public boolean hasFailedProbe(long member) {
+    PeerLink link = links.get(member);
+    return link != null && link.hasFailedProbe();
+  }
+
+  @Override
   public <A> void ask(long member, PeerQuestion<A> question, long timeoutNanos, Reply<A> reply) {
     PeerLink link = links.get(member);
     Stranger stranger = strangers.get(member);

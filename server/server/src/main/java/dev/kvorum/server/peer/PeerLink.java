@@ -100,6 +100,10 @@ final class PeerLink {
     return status.activeSinceNanos();
   }
 
+  boolean hasFailedProbe() {
+    return prober.hasFailed();
+  }
+
   // ---- Messages out
 
   /// Queues a message until [#flush]. On the raft loop.

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// Measures a peer's round-trip time and clock difference, for monitoring only. Owned by the client's loop.
+/// Measures a peer's round-trip time and clock difference, and finds out whether it accepts requests. Owned by the
+/// client's loop.
 final class Prober {
   private static final Logger LOG = LoggerFactory.getLogger(Prober.class);
 
@@ -40,7 +42,7 @@ final class Prober {
   private final Histogram roundTrips;
   private long roundTripNanos;
   private Duration drift = Duration.ZERO;
-  private @Nullable String trouble;
+  private volatile @Nullable String trouble;
   private boolean healthy;
   private boolean stopped;
 
@@ -59,6 +61,11 @@ final class Prober {
 
   void stop() {
     stopped = true;
+  }
+
+  /// Whether the latest probe has failed. Any thread.
+  boolean hasFailed() {
+    return trouble != null;
   }
 
   private void later(long nanos, Runnable task) {
@@ -103,7 +110,7 @@ final class Prober {
       drift = Duration.between(then, Instant.ofEpochMilli(local.clock().wallMillis())).minusNanos(roundTripNanos / 2);
     } catch (IOException e) {
       healthy = false;
-      trouble = e.getMessage();
+      trouble = Objects.requireNonNullElse(e.getMessage(), "no answer");
     }
   }
 

@@ -9,12 +9,12 @@ import dev.kvorum.member.peer.PeerMonitor;
 import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.testing.Await;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +31,7 @@ class SocketClusterTest {
   private final EventLoops loops = new EventLoops(2);
   private final Map<String, PeerService> services = new ConcurrentHashMap<>();
   private final Map<String, List<String>> founders = new TreeMap<>();
-  private final List<InetSocketAddress> addresses = new ArrayList<>();
+  private final List<TestPort> ports = new ArrayList<>();
   private final List<TestMember> members = new ArrayList<>();
 
   @AfterEach
@@ -43,11 +43,9 @@ class SocketClusterTest {
   }
 
   private void found() throws Exception {
-    List<TestPort> ports = new ArrayList<>();
     for (int i = 0; i < MEMBERS; i++) {
       TestPort port = new TestPort(loops);
       ports.add(port);
-      addresses.add(port.address());
       founders.put("m" + i, List.of(port.url().text()));
     }
     for (int i = 0; i < MEMBERS; i++) {
@@ -74,7 +72,7 @@ class SocketClusterTest {
   }
 
   private void restart(int at) throws Exception {
-    members.set(at, start(at, new TestPort(loops, addresses.get(at))));
+    members.set(at, start(at, new TestPort(loops, ports.get(at).address())));
   }
 
   private TestMember leader() {
@@ -122,6 +120,24 @@ class SocketClusterTest {
   }
 
   @Test
+  void aMemberThatAcceptsNoRequestIsDownAlthoughItsStreamsWork() throws Exception {
+    found();
+    Member monitor = members.getFirst().member;
+    long other = members.getLast().member.memberId();
+    Await.until("the link is up", () -> monitor.peerView().of(other).link().isUp());
+
+    String url = ports.getLast().url().text();
+    PeerService service = Objects.requireNonNull(services.remove(url)); // questions do not go through the port here
+    ports.getLast().refuseRequests(true);
+    Await.until("the link is down", () -> !monitor.peerView().of(other).link().isUp());
+    members.getLast().put("key", value("the streams still work"));
+
+    ports.getLast().refuseRequests(false);
+    services.put(url, service);
+    Await.until("the link is up again", () -> monitor.peerView().of(other).link().isUp());
+  }
+
+  @Test
   void everyMemberTakesWritesAndAllHoldTheSame() throws Exception {
     found();
     for (int i = 0; i < 60; i++) {
@@ -154,7 +170,7 @@ class SocketClusterTest {
     for (int i = 0; i < missed; i++) {
       leader().put("k" + i % 10, new byte[1_000_000]);
     }
-    TestPort port = new TestPort(loops, addresses.get(away));
+    TestPort port = new TestPort(loops, ports.get(away).address());
     members.set(away, start(away, port, TimeUnit.MILLISECONDS.toNanos(20)));
     converge();
     assertThat(members.get(away).entriesHeard.get()).isLessThan(2 * missed);

@@ -2,6 +2,7 @@ package dev.kvorum.server.peer;
 
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.server.config.GoUrl;
+import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpDeadlines;
 import dev.kvorum.server.http.HttpFront;
 import dev.kvorum.server.http.HttpHandler;
@@ -22,6 +23,7 @@ final class TestPort implements AutoCloseable {
 
   private final Connections connections = Connections.unlimited();
   private final Listener listener;
+  private volatile boolean isRefusing;
 
   TestPort(EventLoops loops) throws Exception {
     this(loops, new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve()));
@@ -33,13 +35,26 @@ final class TestPort implements AutoCloseable {
 
   void serve(HttpHandler handler) {
     long patience = TimeUnit.SECONDS.toNanos(30);
-    HttpFront front = new HttpFront(handler, new MemoryBudget(1 << 30), HttpDeadlines.ofPeers(patience, patience));
+    HttpHandler gate =
+        exchange -> {
+          if (isRefusing) {
+            exchange.answer(HttpAnswer.error(502, "Bad Gateway"));
+          } else {
+            handler.handle(exchange);
+          }
+        };
+    HttpFront front = new HttpFront(gate, new MemoryBudget(1 << 30), HttpDeadlines.ofPeers(patience, patience));
     listener.serve(
         Entrance.OPEN,
         pipeline -> {
           pipeline.channel().config().setOption(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES);
           front.addTo(pipeline);
         });
+  }
+
+  /// Acts like a misconfigured proxy: new requests fail, and open streams go on.
+  void refuseRequests(boolean refuses) {
+    isRefusing = refuses;
   }
 
   InetSocketAddress address() {
