@@ -156,13 +156,20 @@ public final class Cursor {
       at = pages.at(id);
       end = pages.end(at);
       while (pages.isBranch(at)) {
-        int i = way == Way.FIRST ? 0 : way == Way.LAST ? pages.count(at) - 1 : pages.searchBranch(at, end, key);
+        int i = way == Way.FIRST ? 0 : way == Way.LAST ? pages.count(at) - 1 : searchBranch(at, end, key);
         push(null, at, i);
         at = pages.at(pages.child(Pages.element(at, i)));
         end = pages.end(at);
       }
     }
     enterPage(at, end, way, key);
+  }
+
+  /// Seeks in key order mostly take the same child of an upper branch as the seek before.
+  private int searchBranch(long at, long end, byte[] key) throws CorruptionException {
+    return depth < branchAts.length && branchAts[depth] == at
+        ? pages.searchBranch(at, end, key, branchIndexes[depth])
+        : pages.searchBranch(at, end, key);
   }
 
   private void push(@Nullable BranchNode node, long at, int i) throws CorruptionException {

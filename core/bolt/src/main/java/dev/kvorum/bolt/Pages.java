@@ -146,7 +146,10 @@ final class Pages {
 
   /// Checks the bounds of a branch element. @return where its key lies
   long branchKeyAt(long element, long end) throws CorruptionException {
-    long word = map.getLong(element);
+    return branchKeyAt(element, map.getLong(element), end);
+  }
+
+  private long branchKeyAt(long element, long word, long end) throws CorruptionException {
     long keyAt = element + (word & 0xFFFFFFFFL);
     long keyLength = word >>> 32;
     if (keyLength > Bucket.KEY_BYTES_MAX || keyAt + keyLength > end) {
@@ -165,8 +168,12 @@ final class Pages {
 
   /// Checks the bounds of a leaf element. @return where its key lies; its value lies behind
   long leafKeyAt(long element, long end) throws CorruptionException {
+    return leafKeyAt(element, map.getLong(element + 8), end);
+  }
+
+  private long leafKeyAt(long element, long lengths, long end) throws CorruptionException {
     long word = map.getLong(element);
-    if (!isSoundLeafElement(word, map.getLong(element + 8), end - element)) {
+    if (!isSoundLeafElement(word, lengths, end - element)) {
       throw unsoundLeafElement(element);
     }
     return element + (word >>> 32);
@@ -207,7 +214,8 @@ final class Pages {
     while (low <= high) {
       int middle = (low + high) >>> 1;
       long element = element(at, middle);
-      int order = KeyOrder.compare(map, leafKeyAt(element, end), leafKeyLength(element), key);
+      long lengths = map.getLong(element + 8);
+      int order = KeyOrder.compare(map, leafKeyAt(element, lengths, end), (int) lengths, key);
       if (order < 0) {
         low = middle + 1;
       } else if (order > 0) {
@@ -221,18 +229,37 @@ final class Pages {
 
   /// The index of the child of the branch at `at` in which `key` would be: the last whose key is not above, or 0.
   int searchBranch(long at, long end, byte[] key) throws CorruptionException {
-    int low = 1;
-    int high = count(at) - 1;
+    return searchBranch(at, end, key, 1, count(at) - 1);
+  }
+
+  /// As [#searchBranch(long, long, byte[])], but with only two comparisons if the answer is `likely`.
+  int searchBranch(long at, long end, byte[] key, int likely) throws CorruptionException {
+    int last = count(at) - 1;
+    if (likely < last && beginsNotAbove(element(at, likely + 1), end, key)) {
+      return searchBranch(at, end, key, likely + 2, last);
+    }
+    return likely == 0 || beginsNotAbove(element(at, likely), end, key)
+        ? likely
+        : searchBranch(at, end, key, 1, likely - 1);
+  }
+
+  private int searchBranch(long at, long end, byte[] key, int first, int last) throws CorruptionException {
+    int low = first;
+    int high = last;
     while (low <= high) {
       int middle = (low + high) >>> 1;
-      long element = element(at, middle);
-      if (KeyOrder.compare(map, branchKeyAt(element, end), branchKeyLength(element), key) <= 0) {
+      if (beginsNotAbove(element(at, middle), end, key)) {
         low = middle + 1;
       } else {
         high = middle - 1;
       }
     }
     return low - 1;
+  }
+
+  private boolean beginsNotAbove(long element, long end, byte[] key) throws CorruptionException {
+    long word = map.getLong(element);
+    return KeyOrder.compare(map, branchKeyAt(element, word, end), (int) (word >>> 32), key) <= 0;
   }
 
   CorruptionException corrupt(long offset, String what) {

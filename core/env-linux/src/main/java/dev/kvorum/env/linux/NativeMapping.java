@@ -8,13 +8,15 @@ import java.nio.ByteOrder;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// A view of native memory. It is the only class of mapping that `bin/etcd` uses, so the JIT compiler inlines its
-/// methods into the searches of the storage engine.
+/// A view of native memory. It reads numbers through byte buffers, because under C1 a read of a [MemorySegment] takes
+/// four times as long.
 final class NativeMapping implements DiskFile.Mapping {
-  private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-  private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+  private static final int WINDOW_BITS = 30;
+  private static final int WINDOW_MASK = (1 << WINDOW_BITS) - 1;
 
   private final MemorySegment segment;
+  /// One for each GiB. They overlap, so that each number lies inside one of them.
+  private final ByteBuffer[] windows;
   private final @Nullable PageCache cache;
   private final Runnable onClose;
   private final SeenPages seen = new SeenPages();
@@ -24,6 +26,12 @@ final class NativeMapping implements DiskFile.Mapping {
   /// @param onClose ends the scope of `segment`
   NativeMapping(MemorySegment segment, @Nullable PageCache cache, Runnable onClose) {
     this.segment = segment;
+    this.windows = new ByteBuffer[(int) (segment.byteSize() >> WINDOW_BITS) + 1];
+    for (int i = 0; i < windows.length; i++) {
+      long from = (long) i << WINDOW_BITS;
+      long length = Math.min(segment.byteSize() - from, WINDOW_MASK + Long.BYTES);
+      windows[i] = segment.asSlice(from, length).asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
+    }
     this.cache = cache;
     this.onClose = onClose;
   }
@@ -35,17 +43,17 @@ final class NativeMapping implements DiskFile.Mapping {
 
   @Override
   public byte getByte(long at) {
-    return segment.get(ValueLayout.JAVA_BYTE, at);
+    return windows[(int) (at >> WINDOW_BITS)].get((int) at & WINDOW_MASK);
   }
 
   @Override
   public int getInt(long at) {
-    return segment.get(INT, at);
+    return windows[(int) (at >> WINDOW_BITS)].getInt((int) at & WINDOW_MASK);
   }
 
   @Override
   public long getLong(long at) {
-    return segment.get(LONG, at);
+    return windows[(int) (at >> WINDOW_BITS)].getLong((int) at & WINDOW_MASK);
   }
 
   @Override

@@ -47,6 +47,22 @@ class LinuxDiskTest extends LocalDiskContract {
   }
 
   @Test
+  void aMapReadsNumbersThatCrossAGibibyte() throws Exception {
+    try (DiskFile file = disk.open(directory.resolve("sparse"), Disk.OpenMode.CREATE_NEW);
+        DiskFile.Mapping map = file.map(5L << 30)) {
+      for (long border = 1L << 30; border < map.size(); border += 1L << 30) {
+        for (long at = border - Long.BYTES; at <= border; at++) {
+          long number = at * 0x9E3779B97F4A7C15L;
+          file.write(ByteBuffer.allocate(Long.BYTES).putLong(0, Long.reverseBytes(number)), at);
+          assertThat(map.getLong(at)).isEqualTo(number);
+          assertThat(map.getInt(at + Integer.BYTES)).isEqualTo((int) (number >>> Integer.SIZE));
+          assertThat(map.getByte(at)).isEqualTo((byte) number);
+        }
+      }
+    }
+  }
+
+  @Test
   void aSmallWriteOverZerosIsCountedAsOnePage() throws Exception {
     try (DiskFile file = disk.open(directory.resolve("f"), Disk.OpenMode.CREATE_NEW)) {
       file.writeZeros(0, 1 << 20);
