@@ -106,8 +106,10 @@ choose_collector() {
     -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 -XX:G1PeriodicGCInterval=300000
     -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:GCTimeRatio=3
     -XX:+ExplicitGCInvokesConcurrent -Dkvorum.heap.trim=true"
-  # Copying the same survivors again would use up the CPU quota of a period.
-  [ "$processors" -ne 1 ] || collector="$collector -XX:MaxTenuringThreshold=0"
+  # With one processor, copying the same survivors again would use up the CPU quota of a period.
+  copies=5
+  [ "$processors" -ne 1 ] || copies=0
+  collector="$collector -XX:MaxTenuringThreshold=$copies"
 }
 
 # Sets compiler_options by KVORUM_COMPILER. The default is C1 alone, except for the JDK's TLS, which needs C2.

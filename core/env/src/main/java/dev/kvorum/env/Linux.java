@@ -32,6 +32,10 @@ public interface Linux {
   /// @throws IOException when the system's limit (`ulimit -l`) does not allow it
   void lockMemory() throws IOException;
 
+  /// Sets how long a thread of this process runs before its turn ends. Does nothing where the system refuses that, or
+  /// if the thread has a scheduling policy other than the default.
+  void setTimeSlice(int threadId, long nanos);
+
   /// Gives a signal its default action. The JVM refuses to change a signal that the parent process has ignored.
   void restoreSignal(int number);
 

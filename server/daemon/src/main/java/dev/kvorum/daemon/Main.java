@@ -170,6 +170,7 @@ public final class Main {
     if (isFirstStart) {
       HeapTrimmer.start();
       Descriptors.watch();
+      Linux.find().ifPresent(CompilerThreads::lengthenTimeSlices);
     }
     // a member alone in its cluster may wait for ready forever: a signal must reach it then, too
     CompletableFuture<Object> end = CompletableFuture.anyOf(signals.came(), server.whenRemoved(), restart);

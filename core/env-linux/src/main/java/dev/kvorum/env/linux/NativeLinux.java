@@ -22,6 +22,11 @@ public final class NativeLinux implements Linux {
   }
 
   @Override
+  public void setTimeSlice(int threadId, long nanos) {
+    TimeSlices.set(threadId, nanos);
+  }
+
+  @Override
   public void restoreSignal(int number) {
     Posix.restoreSignal(number);
   }

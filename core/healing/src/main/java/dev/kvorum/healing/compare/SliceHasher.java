@@ -19,9 +19,14 @@ final class SliceHasher {
   private static final int KEY_BYTES_MAX = 200;
   private static final long BYTES_MAX = 4 << 20;
 
+  /// The hasher yields its processor so often in a full slice. Linux would otherwise let a request wait for the end
+  /// of the hasher's time slice.
+  private static final int YIELDS = 32;
+
   private final SliceHash.Builder slice = SliceHash.newBuilder();
   private final CRC32C crc = new CRC32C();
   private final boolean listsRecords;
+  private long workSinceYield;
 
   private SliceHasher(boolean listsRecords) {
     this.listsRecords = listsRecords;
@@ -41,6 +46,11 @@ final class SliceHasher {
   }
 
   private void add(Revision revision, boolean isTombstone, byte[] record, int length) {
+    workSinceYield += Math.max(length, BYTES_MAX / ROWS_MAX);
+    if (workSinceYield >= BYTES_MAX / YIELDS) {
+      workSinceYield = 0;
+      Thread.yield();
+    }
     crc.reset();
     crc.update(record, 0, length);
     long hash = crc.getValue() << 1 | (isTombstone ? 1 : 0);
