@@ -1,6 +1,7 @@
 package launch
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -94,5 +95,38 @@ func TestTheLogNamesTheTlsLibrary(t *testing.T) {
 			t.Errorf("with %s: %v\n%s", option, err, m.LogTail(20))
 		}
 		m.Kill()
+	}
+}
+
+// The compilers are found by the names of their threads, which the JDK does not promise.
+func TestTheCompilersHaveLongerTimeSlicesThanOtherThreads(t *testing.T) {
+	if os.Getenv("INVOCATION_ID") != "" {
+		t.Skip("a systemd unit can have a filter of system calls")
+	}
+	m := harness.NewMember(t, "ours", harness.Subject())
+	m.Start(t)
+	_, err := m.Client(t).Put(t.Context(), "key", "value") // the member serves only after it has set the slices
+	harness.Must(t, err)
+	threads, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/sched", m.Process().Pid()))
+	harness.Must(t, err)
+	compilers := 0
+	for _, thread := range threads {
+		text, err := os.ReadFile(thread)
+		slice := regexp.MustCompile(`se\.slice +: +(\d+)`).FindSubmatch(text)
+		if err != nil {
+			continue // the thread has ended
+		} else if slice == nil {
+			t.Skip("this kernel shows no time slices")
+		}
+		isCompiler := strings.HasPrefix(string(text), "C1 Compiler")
+		if isCompiler {
+			compilers++
+		}
+		if isLong := string(slice[1]) == "20000000"; isLong != isCompiler {
+			t.Errorf("slices of %s ns: %.20s", slice[1], text)
+		}
+	}
+	if compilers == 0 && len(threads) > 0 {
+		t.Error("no thread has the name of a compiler")
 	}
 }
