@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.handler.codec.DateFormatter;
@@ -19,9 +20,11 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslHandler;
 import java.nio.channels.SocketChannel;
 import java.util.Date;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -150,22 +153,25 @@ final class AnswerStream implements HttpStream {
     }
   }
 
-  /// Only for chunks, and only if no handler such as TLS stands between the HTTP layer and the socket.
+  /// Only for chunks, and only if no handler but that of TLS stands between the HTTP layer and the socket.
   @Override
   public @Nullable DirectOutput direct() {
-    ChannelHandlerContext codec = afterChunks;
+    List<ChannelHandler> handlers = List.copyOf(channel.pipeline().toMap().values());
     if (direct == null
         && !headOnly
-        && codec != null
-        && channel.pipeline().first() instanceof HeaderCharge
+        && afterChunks != null
+        && handlers.stream().dropWhile(SslHandler.class::isInstance).findFirst().orElse(null) instanceof HeaderCharge
         && channel.unsafe() instanceof AbstractNioChannel.NioUnsafe nio
         && nio.ch() instanceof SocketChannel socket) {
-      Consumer<ByteBuf> writeFramed =
+      TlsRecords tls = handlers.getFirst() instanceof SslHandler handler ? new TlsRecords(handler.engine()) : null;
+      ChannelHandlerContext beforeSocket = channel.pipeline().firstContext();
+      Consumer<ByteBuf> writeAsItIs =
           bytes -> {
-            watch(codec.write(bytes));
+            watch(beforeSocket.write(bytes));
             flush();
           };
-      direct = new DirectOutput(socket, channel.eventLoop(), () -> !ended && unread.get() == 0, writeFramed);
+      direct =
+          new DirectOutput(socket, tls, channel.eventLoop(), () -> !ended && unread.get() == 0, writeAsItIs, this::cut);
     }
     return direct;
   }

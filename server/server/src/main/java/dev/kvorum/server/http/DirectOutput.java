@@ -8,24 +8,31 @@ import java.nio.channels.WritableByteChannel;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// Writes chunks of an [HttpStream] to a socket without TLS from any thread, which saves waking the connection's loop.
+/// Writes chunks of an [HttpStream] to its socket from any thread, which saves waking the connection's loop.
 ///
 /// The socket does not block. What it does not take at once is left to the connection's loop, which writes that rest
 /// before anything else. The caller must hold one lock for these methods and for all writes to the stream.
 public final class DirectOutput {
   private final WritableByteChannel socket;
+  private final @Nullable TlsRecords tls;
   private final Executor loop;
   private final BooleanSupplier loopHasWrittenAll;
   private final Consumer<ByteBuf> writeOnLoop;
+  private final Runnable cutOnLoop;
   private volatile @Nullable ByteBuffer rest;
 
   /// @param loopHasWrittenAll whether the stream is open and the socket has taken all that the loop wrote; any thread
-  /// @param writeOnLoop writes and flushes bytes that have their framing already
+  /// @param writeOnLoop writes and flushes bytes that have their framing and encryption already
+  /// @param cutOnLoop closes the connection
   DirectOutput(
-      WritableByteChannel socket, Executor loop, BooleanSupplier loopHasWrittenAll, Consumer<ByteBuf> writeOnLoop) {
+      WritableByteChannel socket, @Nullable TlsRecords tls, Executor loop, BooleanSupplier loopHasWrittenAll,
+      Consumer<ByteBuf> writeOnLoop, Runnable cutOnLoop) {
     this.socket = socket;
+    this.tls = tls;
+    this.cutOnLoop = cutOnLoop;
     this.loop = loop;
     this.loopHasWrittenAll = loopHasWrittenAll;
     this.writeOnLoop = writeOnLoop;
@@ -41,9 +48,15 @@ public final class DirectOutput {
   /// @param data not empty, because an empty chunk ends the stream. This method releases it
   public void write(ByteBuf data) {
     ByteBuffer chunk = Chunk.of(data, bytes -> Unpooled.wrappedBuffer(new byte[bytes]).clear()).nioBuffer();
-    if (!writeWhole(chunk)) {
-      rest = chunk;
-      loop.execute(this::writeRest);
+    try {
+      ByteBuffer bytes = tls == null ? chunk : tls.encrypt(chunk);
+      if (!writeWhole(bytes)) {
+        rest = bytes;
+        loop.execute(this::writeRest);
+      }
+    } catch (SSLException closed) {
+      rest = ByteBuffer.allocate(0); // never ready again, because the stream lacks this chunk
+      loop.execute(cutOnLoop);
     }
   }
 

@@ -7,6 +7,7 @@ import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.Message;
 import dev.kvorum.server.http.HttpAnswer;
+import dev.kvorum.server.net.Entrance;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.wal.MessageCodec;
@@ -43,6 +44,7 @@ class AttachedStreamTest {
     CompletableFuture<AttachedStream> attached = new CompletableFuture<>();
     port = new TestPort(loops);
     port.serve(
+        entrance(),
         exchange ->
             attached.complete(
                 new AttachedStream(
@@ -55,13 +57,22 @@ class AttachedStreamTest {
     socket.setReceiveBufferSize(64 << 10);
     socket.setSoTimeout(DEADLINE_SECONDS * 1_000);
     socket.connect(port.address());
-    socket.getOutputStream().write("GET / HTTP/1.1\r\nHost: peer\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-    in = new BufferedInputStream(socket.getInputStream());
+    Socket layered = layerOver(socket);
+    layered.getOutputStream().write("GET / HTTP/1.1\r\nHost: peer\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+    in = new BufferedInputStream(layered.getInputStream());
     stream = attached.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
     String header = line();
     while (!header.isEmpty()) {
       header = line();
     }
+  }
+
+  Entrance entrance() throws Exception {
+    return Entrance.OPEN;
+  }
+
+  Socket layerOver(Socket connected) throws Exception {
+    return connected;
   }
 
   @AfterEach

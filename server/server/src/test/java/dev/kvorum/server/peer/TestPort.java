@@ -34,6 +34,10 @@ final class TestPort implements AutoCloseable {
   }
 
   void serve(HttpHandler handler) {
+    serve(Entrance.OPEN, handler);
+  }
+
+  void serve(Entrance entrance, HttpHandler handler) {
     long patience = TimeUnit.SECONDS.toNanos(30);
     HttpHandler gate =
         exchange -> {
@@ -45,7 +49,7 @@ final class TestPort implements AutoCloseable {
         };
     HttpFront front = new HttpFront(gate, new MemoryBudget(1 << 30), HttpDeadlines.ofPeers(patience, patience));
     listener.serve(
-        Entrance.OPEN,
+        entrance,
         pipeline -> {
           pipeline.channel().config().setOption(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES);
           front.addTo(pipeline);
