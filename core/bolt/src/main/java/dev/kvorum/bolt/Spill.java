@@ -111,7 +111,7 @@ final class Spill {
   /// Two nodes take turns, and long values are not copied into them, so that a commit needs little new memory.
   private void writeAppended(LeafNode last, Bucket.Pairs pairs, Bucket bucket, BranchNode above) throws IOException {
     LeafNode gathered = last;
-    LeafNode rest = new LeafNode();
+    LeafNode rest = new LeafNode(0, 0);
     while (pairs.next()) {
       byte[] key = pairs.key();
       Invariant.check(

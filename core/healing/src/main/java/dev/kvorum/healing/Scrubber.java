@@ -42,12 +42,16 @@ final class Scrubber {
   /// Begins with a pause, because the start has verified all files. Any thread.
   void start() {
     if (bytesPerSecond > 0) {
-      schedulePass();
+      schedulePass(local.ownPartOf(pauseNanos()));
     }
   }
 
-  private void schedulePass() {
-    schedule(Math.clamp(nanosFor(PAUSE_BYTES), PAUSE_NANOS_MIN, PAUSE_NANOS_MAX), () -> scrubPages(new PageScrub()));
+  private long pauseNanos() {
+    return Math.clamp(nanosFor(PAUSE_BYTES), PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
+  }
+
+  private void schedulePass(long delayNanos) {
+    schedule(delayNanos, () -> scrubPages(new PageScrub()));
   }
 
   private void scrubPages(PageScrub pass) throws IOException {
@@ -61,7 +65,7 @@ final class Scrubber {
   private void scrubLog(WalScrub pass) throws IOException {
     if (pass.isDone()) {
       local.meters().scrubPassEnded();
-      schedulePass();
+      schedulePass(pauseNanos());
     } else {
       continueAfter(pass.step(stepBytes), () -> scrubLog(pass));
     }
@@ -90,7 +94,7 @@ final class Scrubber {
       actions.damage().found(String.valueOf(e.getMessage()));
     } catch (IOException e) {
       LOG.atWarn().addKeyValue("error", e.toString()).log("failed to scrub files; the next pass tries again");
-      schedulePass();
+      schedulePass(pauseNanos());
     }
   }
 }

@@ -3,10 +3,8 @@ package dev.kvorum.healing.compare;
 import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.member.host.HealingStep;
-import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.wal.SnapStore;
 import java.io.IOException;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Compares this member's data with those of the other members (ADR 19). Owned by the apply loop.
@@ -117,13 +115,6 @@ public final class HashComparison {
     suspect = round.suspect();
     boolean isFirstAgreement = round.isUnanimous() && pauseNanos < intervalNanos;
     pauseNanos = round.isUnanimous() || pauseNanos > intervalNanos / 2 ? intervalNanos : 2 * pauseNanos;
-    local.loop().schedule(isFirstAgreement ? ownPartOfInterval() : pauseNanos, this::beginRound);
-  }
-
-  /// Members that have started together take turns. Otherwise each would hash for all of them at the same time.
-  private long ownPartOfInterval() {
-    List<ClusterMember> members = local.state().membership().members();
-    long earlier = members.stream().filter(member -> member.id() < local.memberId()).count();
-    return intervalNanos / Math.max(earlier + 1, members.size()) * (earlier + 1);
+    local.loop().schedule(isFirstAgreement ? local.ownPartOf(intervalNanos) : pauseNanos, this::beginRound);
   }
 }

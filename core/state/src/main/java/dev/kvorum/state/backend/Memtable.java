@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// into places it does not look at. Mains rise by one from the first on, so a revision is found almost where its number
 /// says. A row may stand for many deletions of one revision ([DeletedKeys]): [PendingRows] goes through them as well.
 public final class Memtable {
-  private static final int CHUNK_BITS = 9;
+  private static final int CHUNK_BITS = 6;
   private static final int CHUNK_ROWS = 1 << CHUNK_BITS;
   private static final byte[] NOTHING = new byte[0];
 

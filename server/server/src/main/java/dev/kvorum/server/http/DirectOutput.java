@@ -22,6 +22,8 @@ public final class DirectOutput {
   private final BooleanSupplier loopHasWrittenAll;
   private final Consumer<ByteBuf> writeOnLoop;
   private final Runnable cutOnLoop;
+  /// Used again for each chunk, because the one before has left by then.
+  private final ByteBuf framed = Unpooled.buffer();
   private volatile @Nullable ByteBuffer rest;
 
   /// @param loopHasWrittenAll whether the stream is open and the socket has taken all that the loop wrote; any thread
@@ -47,7 +49,7 @@ public final class DirectOutput {
   ///
   /// @param data not empty, because an empty chunk ends the stream. This method releases it
   public void write(ByteBuf data) {
-    ByteBuffer chunk = Chunk.of(data, bytes -> Unpooled.wrappedBuffer(new byte[bytes]).clear()).nioBuffer();
+    ByteBuffer chunk = Chunk.of(data, bytes -> framed.clear().ensureWritable(bytes)).nioBuffer();
     try {
       ByteBuffer bytes = tls == null ? chunk : tls.encrypt(chunk);
       if (!writeWhole(bytes)) {
