@@ -7,9 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A branch being changed. Each child is a page of the file still, or a [Node] already.
 final class BranchNode extends Node {
-  /// Of a revision. A node with longer keys grows.
-  private static final int USUAL_KEY_BYTES = 17;
-
   private long[] childIds;
   private @Nullable Node[] childNodes;
 
@@ -26,7 +23,7 @@ final class BranchNode extends Node {
   /// Takes over the page at `at`.
   static BranchNode of(Pages pages, long at, long end) throws CorruptionException {
     int count = pages.count(at);
-    BranchNode node = new BranchNode(count + 8, Math.min(pages.pageSize, USUAL_KEY_BYTES * (count + 8)));
+    BranchNode node = new BranchNode(count + 8, pages.pageSize);
     for (int i = 0; i < count; i++) {
       long element = Pages.element(at, i);
       long from = pages.branchKeyAt(element, end);

@@ -92,12 +92,6 @@ public final class MemberView {
     return replica.headers.memberId();
   }
 
-  /// The first pause of a periodic job: between a quarter of its period and all of it, by the member's ID. Members that
-  /// have started together would otherwise delay a quorum at the same moment.
-  public long ownPartOf(long periodNanos) {
-    return periodNanos - Long.remainderUnsigned(memberId(), periodNanos - periodNanos / 4);
-  }
-
   public Startup.Check startCheck() {
     return replica.startCheck;
   }

@@ -3,7 +3,6 @@ package dev.kvorum.raft;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Invariant;
 import dev.kvorum.env.InvariantViolation;
-import java.util.ArrayList;
 import java.util.List;
 
 /// A stable log kept in memory: what the write-ahead log made durable, as raft reads it back.
@@ -13,18 +12,14 @@ import java.util.List;
 /// loop that steps the node.
 public final class MemoryLog implements LogStorage {
   private static final int SMALLEST = 64;
-  private static final int PACKED_TOGETHER = 64;
 
   private HardState hardState = HardState.EMPTY;
   private Snapshot snapshot = Snapshot.EMPTY;
-  /// Each slot has an [Entry], or the [PackedEntries] that contain it.
-  private Object[] ring = new Object[SMALLEST];
+  private Entry[] ring = new Entry[SMALLEST];
   private int head;
   private int count;
   private long compactedIndex;
   private long compactedTerm;
-  /// The entries up to here are packed, or do not suit that.
-  private long packedIndex;
 
   @Override
   public InitialState initialState() {
@@ -54,17 +49,11 @@ public final class MemoryLog implements LogStorage {
     if (index == compactedIndex) {
       return compactedTerm;
     }
-    Object stored = stored(index);
-    return stored instanceof PackedEntries packed ? packed.term() : ((Entry) stored).term();
+    return entry(index).term();
   }
 
   /// The entry at `index`. @throws GapException when there is none
   public Entry entry(long index) {
-    Object stored = stored(index);
-    return stored instanceof PackedEntries packed ? packed.entry(index) : (Entry) stored;
-  }
-
-  private Object stored(long index) {
     if (index <= compactedIndex) {
       throw new GapException(Gap.COMPACTED);
     }
@@ -85,17 +74,21 @@ public final class MemoryLog implements LogStorage {
     if (low >= high) {
       return List.of();
     }
-    List<Entry> run = new ArrayList<>((int) Math.min(high - low, PACKED_TOGETHER));
-    long bytes = 0;
-    for (long index = low; index < high; index++) {
-      Entry entry = entry(index);
-      bytes += EntrySize.encoded(entry);
-      if (bytes > bytesMax && index > low) {
+    long bytes = EntrySize.encoded(ring[slot(low)]);
+    long end = low + 1;
+    while (end < high) {
+      bytes += EntrySize.encoded(ring[slot(end)]);
+      if (bytes > bytesMax) {
         break;
       }
-      run.add(entry);
+      end++;
     }
-    return Entries.wrap(run.toArray(new Entry[0]));
+    Entry[] run = new Entry[(int) (end - low)];
+    int from = slot(low);
+    int straight = Math.min(run.length, ring.length - from);
+    System.arraycopy(ring, from, run, 0, straight);
+    System.arraycopy(ring, 0, run, straight, run.length - straight);
+    return Entries.wrap(run);
   }
 
   @Override
@@ -127,22 +120,6 @@ public final class MemoryLog implements LogStorage {
       ring[(head + count) & (ring.length - 1)] = entry;
       count++;
     }
-    pack();
-  }
-
-  /// Leaves the newest committed entries as they are, because they are read again soon.
-  private void pack() {
-    long last = Math.min(hardState.commit(), lastIndex()) - PACKED_TOGETHER;
-    packedIndex = Math.max(packedIndex, compactedIndex);
-    for (; packedIndex + PACKED_TOGETHER <= last; packedIndex += PACKED_TOGETHER) {
-      List<Entry> run = entries(packedIndex + 1, packedIndex + 1 + PACKED_TOGETHER, Long.MAX_VALUE);
-      if (PackedEntries.suits(run)) {
-        PackedEntries packed = new PackedEntries(run);
-        for (Entry entry : run) {
-          ring[slot(entry.index())] = packed;
-        }
-      }
-    }
   }
 
   /// Forgets entries up to and including `index`, which becomes the remembered point. The application must not compact
@@ -153,7 +130,7 @@ public final class MemoryLog implements LogStorage {
     if (index <= compactedIndex) {
       throw new GapException(Gap.COMPACTED);
     }
-    long term = term(index);
+    long term = entry(index).term();
     while (compactedIndex < index) {
       ring[head] = null;
       head = (head + 1) & (ring.length - 1);
@@ -182,7 +159,7 @@ public final class MemoryLog implements LogStorage {
       return false;
     }
     snapshot = received;
-    ring = new Object[SMALLEST];
+    ring = new Entry[SMALLEST];
     head = 0;
     count = 0;
     compactedIndex = received.index();
@@ -205,7 +182,7 @@ public final class MemoryLog implements LogStorage {
     if (needed <= ring.length) {
       return;
     }
-    Object[] larger = new Object[Integer.highestOneBit(needed - 1) << 1];
+    Entry[] larger = new Entry[Integer.highestOneBit(needed - 1) << 1];
     int straight = Math.min(count, ring.length - head);
     System.arraycopy(ring, head, larger, 0, straight);
     System.arraycopy(ring, 0, larger, straight, count - straight);

@@ -106,36 +106,6 @@ class MemoryLogTest {
     assertGap(Gap.COMPACTED, () -> log.createSnapshot(2, ConfState.EMPTY, Bytes.EMPTY));
   }
 
-  /// Committed entries are replaced too: a log can hear of a commit before the append that it depends on.
-  @SeededTest
-  void packedEntriesAreReadAsTheyWereAppended(long seed) {
-    SplittableRandom random = new SplittableRandom(seed);
-    MemoryLog log = new MemoryLog();
-    List<Entry> model = new ArrayList<>();
-    boolean hasPacked = false;
-    for (int term = 1; term <= 100; term++) {
-      int kept = random.nextInt(5) == 0 ? random.nextInt((int) log.firstIndex() - 1, model.size() + 1) : model.size();
-      model.subList(kept, model.size()).clear();
-      for (int left = random.nextInt(1, 500); left > 0; left--) {
-        byte[] data = new byte[random.nextInt(random.nextInt(300) == 0 ? 300_000 : 50)];
-        random.nextBytes(data);
-        EntryType type = random.nextInt(300) == 0 ? EntryType.CONF_CHANGE : EntryType.NORMAL;
-        model.add(new Entry(type, term, model.size() + 1, Bytes.wrap(data)));
-      }
-      log.setHardState(new HardState(term, 0, model.size()));
-      log.append(model.subList(kept, model.size()));
-      for (Entry expected : model.subList((int) log.firstIndex() - 1, model.size())) {
-        assertThat(log.entry(expected.index())).isEqualTo(expected);
-        assertThat(log.term(expected.index())).isEqualTo(expected.term());
-        hasPacked |= System.identityHashCode(log.entry(expected.index())) != System.identityHashCode(expected);
-      }
-      if (random.nextInt(4) == 0) {
-        log.compact(random.nextLong(log.firstIndex(), log.lastIndex() + 1));
-      }
-    }
-    assertThat(hasPacked).isTrue();
-  }
-
   @SeededTest
   void itBehavesLikeAPlainList(long seed) {
     SplittableRandom random = new SplittableRandom(seed);

@@ -26,6 +26,7 @@ public final class HashComparison {
   private final SnapshotGuard guard;
   private final long intervalNanos;
   private long pauseNanos;
+  private boolean hasAgreed;
   private @Nullable RevisionRange suspect;
   /// The revision at which the last round began; 0 before the first round.
   private long lastRevision;
@@ -113,8 +114,10 @@ public final class HashComparison {
   /// After a start, other members may not be ready yet. The pause doubles until they agree or it is the interval.
   private void endRound(Round round) {
     suspect = round.suspect();
-    boolean isFirstAgreement = round.isUnanimous() && pauseNanos < intervalNanos;
+    boolean isFirstAgreement = round.isUnanimous() && !hasAgreed;
+    hasAgreed |= round.isUnanimous();
     pauseNanos = round.isUnanimous() || pauseNanos > intervalNanos / 2 ? intervalNanos : 2 * pauseNanos;
-    local.loop().schedule(isFirstAgreement ? local.ownPartOf(intervalNanos) : pauseNanos, this::beginRound);
+    long delayNanos = isFirstAgreement ? FirstPause.nanos(local.memberId(), intervalNanos) : pauseNanos;
+    local.loop().schedule(delayNanos, this::beginRound);
   }
 }
