@@ -10,15 +10,9 @@ class FirstPauseTest {
   private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
 
   @Test
-  void theMembersOfEtcdsExampleClusterAreSecondsApart() {
-    long[] pauses =
-        LongStream.of(0x8211f1d0f64f3269L, 0x91bc3c398fb3c146L, 0xfd422379fda50e48L)
-            .map(id -> FirstPause.nanos(id, MINUTE))
-            .sorted()
-            .toArray();
-
-    assertThat(pauses[1] - pauses[0]).isGreaterThan(TimeUnit.SECONDS.toNanos(1));
-    assertThat(pauses[2] - pauses[1]).isGreaterThan(TimeUnit.SECONDS.toNanos(1));
+  void idsSpreadThePausesOverThreeQuartersOfThePeriod() {
+    assertThat(LongStream.range(1000, 1045).map(id -> FirstPause.nanos(id, 60)))
+        .containsExactlyInAnyOrderElementsOf(LongStream.rangeClosed(16, 60).boxed().toList());
   }
 
   @Test
