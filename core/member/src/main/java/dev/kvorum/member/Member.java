@@ -160,7 +160,11 @@ public final class Member {
     memory.join();
     try {
       long inflight = Math.min(config.raft().limits().inflightBytesMax(), memory.plan().inflightBytesMax());
-      MemberConfig bounded = config.withRaft(raft -> raft.withLimits(raft.limits().withInflightBytes(inflight)));
+      long loadBytes = Math.min(config.backend().heapBytesMax(), memory.plan().loadBytesMax());
+      MemberConfig bounded =
+          config
+              .withRaft(raft -> raft.withLimits(raft.limits().withInflightBytes(inflight)))
+              .withBackend(backend -> backend.withHeapBytesMax(loadBytes));
       Startup.Result started = startup.open(context.world(), bounded, log);
       Bootstrap boot = started.boot();
       LOG.atInfo().addKeyValue("current-rev", boot.machine().keys().currentRevision()).log("kvstore restored");

@@ -185,7 +185,7 @@ final class Replica {
             world, config, applyLoop, proposals, raftLoop, readIndex, fairness, links, context.meters(),
             leaseExpiry(world));
     this.autoCompactor = new AutoCompactor(world.clock(), config.compaction().auto(), applyLoop, proposals);
-    this.keyHasher = new KeyHasher(state, world, context.meters());
+    this.keyHasher = new KeyHasher(state, jobs.compaction()::afterCompactionAt, world, context.meters());
     this.restoreCheck =
         new RestoreCheck(
             world, config, applyLoop.loop(), memberId, boot.founds(), state, readIndex, keyHasher, links,
@@ -517,7 +517,7 @@ final class Replica {
     public void install(Snapshot snapshot, Consumer<StateMachine> loaded) {
       tell(snapshot, "applying snapshot");
       context.meters().installingSnapshot(true);
-      jobs.replace(snapshot.index(), loaded);
+      jobs.replace(snapshot.index(), loaded, context.lifecycle()::restartRequired);
     }
 
     @Override

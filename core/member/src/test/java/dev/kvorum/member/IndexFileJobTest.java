@@ -39,7 +39,8 @@ class IndexFileJobTest {
     IndexFile file = new IndexFile(Disks.ofThisMachine(), config().indexFile());
     try (StateMachine machine =
         StateMachine.open(
-            Disks.ofThisMachine(), config().dbFile(), StateOptions.defaults(), nobody -> {}, file, null)) {
+            Disks.ofThisMachine(), config().dbFile(), StateOptions.defaults(), nobody -> {}, file, null,
+            Long.MAX_VALUE)) {
       return machine.keys().indexOrigin();
     }
   }

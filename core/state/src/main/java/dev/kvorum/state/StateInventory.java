@@ -31,7 +31,7 @@ public record StateInventory(
       long keyBytesMax = heapBytesMax - leases * Leases.LEASE_BYTES;
       KeyCensus.Result keys = new KeyCensus(backend, workBytes).count(keyBytesMax);
       if (keys.heapBytes() > keyBytesMax) {
-        throw new TooManyKeysException(heapBytesMax);
+        throw new TooManyKeysException(heapBytesMax, keys.heapBytes() + leases * Leases.LEASE_BYTES);
       }
       return new StateInventory(
           keys, leases, AuthStore.load(backend).view(), Alarms.load(backend).get(AlarmType.NONE),

@@ -79,17 +79,18 @@ public final class StateMachine implements AutoCloseable {
   /// @throws dev.kvorum.bolt.FileLockedException when another process has it open
   /// @param helpers who may take part in reading a large file; it is fine if nobody does
   public static StateMachine open(Disk disk, Path file, StateOptions options, Executor helpers) throws IOException {
-    return open(disk, file, options, helpers, null, null);
+    return open(disk, file, options, helpers, null, null, Long.MAX_VALUE);
   }
 
   /// The same, but takes the key index from `indexFile` if that file exists and fits the db.
   ///
   /// @param checksumFile null for no checksums
+  /// @throws TooManyKeysException if the state needs more than `heapBytesMax`
   public static StateMachine open(
       Disk disk, Path file, StateOptions options, Executor helpers, @Nullable IndexFile indexFile,
-      @Nullable Path checksumFile)
+      @Nullable Path checksumFile, long heapBytesMax)
       throws IOException {
-    Loaded loaded = load(disk, file, options, helpers, indexFile, checksumFile);
+    Loaded loaded = load(disk, file, options, helpers, indexFile, checksumFile, heapBytesMax);
     return new StateMachine(options, helpers, indexFile, checksumFile, loaded);
   }
 
@@ -99,8 +100,8 @@ public final class StateMachine implements AutoCloseable {
   }
 
   /// As [#open], for another file under the same options: what a leader sent to replace everything there is. Any thread.
-  public StateMachine openReceived(Disk disk, Path file) throws IOException {
-    return open(disk, file, options, helpers, indexFile, checksumFile);
+  public StateMachine openReceived(Disk disk, Path file, long heapBytesMax) throws IOException {
+    return open(disk, file, options, helpers, indexFile, checksumFile, heapBytesMax);
   }
 
   /// Becomes what `received` is, which must not be used any more. What is here is let go: views that readers hold stay
@@ -114,7 +115,7 @@ public final class StateMachine implements AutoCloseable {
 
   private static Loaded load(
       Disk disk, Path file, StateOptions options, Executor helpers, @Nullable IndexFile indexFile,
-      @Nullable Path checksumFile)
+      @Nullable Path checksumFile, long heapBytesMax)
       throws IOException {
     Backend backend = Backend.open(disk, file, options.bolt(), options.failpoints(), checksumFile);
     try {
@@ -123,8 +124,13 @@ public final class StateMachine implements AutoCloseable {
       AuthStore auth = AuthStore.load(backend);
       Alarms alarms = Alarms.load(backend);
       Membership membership = Membership.load(backend);
+      long keyBytesMax = heapBytesMax - auth.heapBytes();
+      long leaseBytes = Leases.count(backend) * Leases.LEASE_BYTES;
+      if (leaseBytes > keyBytesMax) {
+        throw new TooManyKeysException(heapBytesMax, auth.heapBytes() + leaseBytes);
+      }
       Leases leases = Leases.load(backend, options.leaseTtlMinSeconds());
-      KvStore keys = KvStore.open(backend, leases, options.changesHeldMax(), helpers, indexFile);
+      KvStore keys = KvStore.open(backend, leases, options.changesHeldMax(), helpers, indexFile, keyBytesMax);
       Applier applier = new Applier(backend, keys, leases, alarms, membership, auth, options);
       return new Loaded(backend, keys, leases, alarms, membership, auth, schema, applier);
     } catch (IOException | RuntimeException e) {
@@ -175,9 +181,9 @@ public final class StateMachine implements AutoCloseable {
     return loaded.leases();
   }
 
-  /// The heap that the keys and the leases take.
+  /// The heap that the keys, the leases, the users and the roles take.
   public long keyBytes() {
-    return keys().heapBytes() + leases().heapBytes();
+    return keys().heapBytes() + leases().heapBytes() + auth().heapBytes();
   }
 
   public Alarms alarms() {

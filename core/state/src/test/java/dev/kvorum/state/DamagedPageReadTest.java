@@ -62,7 +62,8 @@ class DamagedPageReadTest {
   }
 
   private StateMachine filledMachine() throws IOException {
-    StateMachine machine = StateMachine.open(disk, DB, StateOptions.defaults(), task -> {}, null, Path.of("/sums"));
+    StateMachine machine =
+        StateMachine.open(disk, DB, StateOptions.defaults(), task -> {}, null, Path.of("/sums"), Long.MAX_VALUE);
     Objects.requireNonNull(machine.backend().checksums())
         .listen(
             new Checksums.Listener() {

@@ -5,9 +5,17 @@ import dev.kvorum.cli.Flag;
 import dev.kvorum.cli.Program;
 import java.util.List;
 
-/// The commands of `etcdutl` as their users see them. All except `backup` and `recover` are etcd's.
+/// The commands of `etcdutl` as their users see them. All except `backup`, `compact` and `recover` are etcd's.
 final class Commands {
   private static final Flag DATA_DIR = Flag.text("data-dir", "", "the data directory; no server may use it").required();
+
+  private static final Command COMPACT =
+      new Command(
+          "compact",
+          "",
+          "Removes the history from the database of a stopped member, also if its keys do not fit into the memory",
+          DATA_DIR,
+          Flag.number("rev", 0, "the oldest revision to keep, the same for all members; 0 for the newest"));
 
   private static final Command DEFRAG =
       new Command("defrag", "", "Defragments the database of a stopped member", DATA_DIR);
@@ -78,6 +86,7 @@ final class Commands {
               "Available Commands:",
               BackupCommands.BACKUP,
               Program.COMPLETION,
+              COMPACT,
               DEFRAG,
               HASHKV,
               Program.HELP,

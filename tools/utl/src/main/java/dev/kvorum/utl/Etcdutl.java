@@ -36,6 +36,7 @@ final class Etcdutl {
       case "backup restore" -> BackupRestore.toDirectory(disk, call);
       case "backup verify" -> BackupVerify.run(disk, call);
       case "backup-records" -> BackupRecords.run(disk, call);
+      case "compact" -> Compactor.run(disk, call);
       case "defrag" -> Defragmenter.run(disk, call);
       case "hashkv" -> KeysHash.run(disk, call);
       case "migrate" -> Migration.run(disk, call);

@@ -5,6 +5,7 @@ import dev.kvorum.member.request.MemoryPlan.Part;
 import dev.kvorum.state.RequestCost;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.keys.KvView;
+import dev.kvorum.state.request.AuthRequest;
 import dev.kvorum.state.request.Request;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -20,12 +21,16 @@ public final class StateMemory {
 
   private static final int EARLY_COMMIT_PARTS = 4;
 
+  /// While users and roles take at most this part of the memory for keys, a full member still accepts more of them.
+  private static final int FEW_USERS_PARTS = 16;
+
   private final StateMachine machine;
   private final MemoryBudget memory;
   private final KeyMemoryReserve reserve = new KeyMemoryReserve();
   private volatile long pendingBytes;
   private volatile long keyBytes;
   private volatile boolean crowded;
+  private volatile boolean hasManyUsers;
   /// Whether nothing was written since the last compaction. A compaction keeps the tombstones at its own revision, and
   /// only a compaction at a later revision frees them. So a small write must be accepted even when memory is full.
   private volatile boolean allCompacted;
@@ -61,9 +66,19 @@ public final class StateMemory {
   }
 
   public boolean hasRoomFor(Request request, Supplier<KvView> views) {
+    if (crowded && hasManyUsers && addsUsersOrRights(request)) {
+      return false;
+    }
     long cost = RequestCost.of(request);
     boolean movesOn = allCompacted && cost <= SMALL_BYTES && !(request instanceof Request.LeaseGrant);
     return !crowded || cost == 0 || movesOn || reserve.admits(request, views);
+  }
+
+  private static boolean addsUsersOrRights(Request request) {
+    return request instanceof AuthRequest.UserAdd
+        || request instanceof AuthRequest.UserGrantRole
+        || request instanceof AuthRequest.RoleAdd
+        || request instanceof AuthRequest.RoleGrantPermission;
   }
 
   /// On the apply loop.
@@ -72,6 +87,7 @@ public final class StateMemory {
     pendingBytes = machine.backend().pendingBytes();
     long bytes = machine.keyBytes();
     keyBytes = bytes;
+    hasManyUsers = machine.auth().heapBytes() > memory.keyBytesMax() / FEW_USERS_PARTS;
     memory.keysTake(bytes);
     reserve.observe(memory.keyBytesMax(), bytes, machine.keys().compactRevision());
     if (crowded != bytes > memory.keyBytesMax()) {

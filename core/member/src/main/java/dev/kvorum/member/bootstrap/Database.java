@@ -2,14 +2,17 @@ package dev.kvorum.member.bootstrap;
 
 import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.bolt.Checksums;
+import dev.kvorum.env.ByteSize;
 import dev.kvorum.env.World;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.member.request.MemoryPlan;
 import dev.kvorum.member.storage.BackendLog;
 import dev.kvorum.state.Quota;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.StateOptions;
+import dev.kvorum.state.TooManyKeysException;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BackendCommit;
 import dev.kvorum.state.backend.BackendSize;
@@ -32,11 +35,7 @@ final class Database {
 
   static StateMachine open(World world, MemberConfig config, HealingLog healing) throws IOException {
     long begun = world.clock().nanos();
-    IndexFile indexFile = new IndexFile(world.disk(), config.indexFile());
-    StateMachine machine =
-        StateMachine.open(
-            world.disk(), config.dbFile(), options(world, config), world.loops().workers(), indexFile,
-            config.healing().checksums() ? config.checksumFile() : null);
+    StateMachine machine = load(world, config);
     LOG.atInfo()
         .addKeyValue("path", config.dbFile().toString())
         .addKeyValue("took", Duration.ofNanos(world.clock().nanos() - begun))
@@ -49,6 +48,23 @@ final class Database {
     } catch (IOException | RuntimeException e) {
       machine.close();
       throw e;
+    }
+  }
+
+  private static StateMachine load(World world, MemberConfig config) throws IOException {
+    try {
+      return StateMachine.open(
+          world.disk(), config.dbFile(), options(world, config), world.loops().workers(),
+          new IndexFile(world.disk(), config.indexFile()), config.healing().checksums() ? config.checksumFile() : null,
+          config.backend().heapBytesMax());
+    } catch (TooManyKeysException e) {
+      throw new IOException(
+          ("the keys and leases in %s need about %s of heap, and this member has %s for them; give it %d MiB of memory"
+                  + " (the container's limit, or KVORUM_MEMORY), or remove history with etcdutl compact")
+              .formatted(
+                  config.dbFile(), ByteSize.text(e.neededBytes()), ByteSize.text(config.backend().heapBytesMax()),
+                  MemoryPlan.memoryMibFor(e.neededBytes())),
+          e);
     }
   }
 

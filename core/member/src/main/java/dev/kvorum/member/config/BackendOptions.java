@@ -8,28 +8,35 @@ import java.util.concurrent.TimeUnit;
 /// @param commitNanos between two commits
 /// @param commitOperations this many pending operations cause an earlier commit
 /// @param defragmentFreeBytes defragment at the start if this much space is free; 0 for never
+/// @param heapBytesMax a database whose keys and leases need more is not opened
 public record BackendOptions(
-    long quotaBytes, long commitNanos, int commitOperations, long defragmentFreeBytes, IndexFileOptions indexFile) {
+    long quotaBytes, long commitNanos, int commitOperations, long defragmentFreeBytes, IndexFileOptions indexFile,
+    long heapBytesMax) {
   public static final BackendOptions DEFAULT =
-      new BackendOptions(2L << 30, TimeUnit.MILLISECONDS.toNanos(100), 10_000, 0, IndexFileOptions.DEFAULT);
+      new BackendOptions(
+          2L << 30, TimeUnit.MILLISECONDS.toNanos(100), 10_000, 0, IndexFileOptions.DEFAULT, Long.MAX_VALUE);
 
   public BackendOptions withQuotaBytes(long value) {
-    return new BackendOptions(value, commitNanos, commitOperations, defragmentFreeBytes, indexFile);
+    return new BackendOptions(value, commitNanos, commitOperations, defragmentFreeBytes, indexFile, heapBytesMax);
   }
 
   public BackendOptions withCommitNanos(long value) {
-    return new BackendOptions(quotaBytes, value, commitOperations, defragmentFreeBytes, indexFile);
+    return new BackendOptions(quotaBytes, value, commitOperations, defragmentFreeBytes, indexFile, heapBytesMax);
   }
 
   public BackendOptions withCommitOperations(int value) {
-    return new BackendOptions(quotaBytes, commitNanos, value, defragmentFreeBytes, indexFile);
+    return new BackendOptions(quotaBytes, commitNanos, value, defragmentFreeBytes, indexFile, heapBytesMax);
   }
 
   public BackendOptions withDefragmentFreeBytes(long value) {
-    return new BackendOptions(quotaBytes, commitNanos, commitOperations, value, indexFile);
+    return new BackendOptions(quotaBytes, commitNanos, commitOperations, value, indexFile, heapBytesMax);
   }
 
   public BackendOptions withIndexFile(IndexFileOptions value) {
-    return new BackendOptions(quotaBytes, commitNanos, commitOperations, defragmentFreeBytes, value);
+    return new BackendOptions(quotaBytes, commitNanos, commitOperations, defragmentFreeBytes, value, heapBytesMax);
+  }
+
+  public BackendOptions withHeapBytesMax(long value) {
+    return new BackendOptions(quotaBytes, commitNanos, commitOperations, defragmentFreeBytes, indexFile, value);
   }
 }

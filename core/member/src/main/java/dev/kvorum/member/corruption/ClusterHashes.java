@@ -13,7 +13,6 @@ import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.write.Proposals;
 import dev.kvorum.state.alarm.AlarmType;
-import dev.kvorum.state.keys.KvHash;
 import dev.kvorum.state.membership.MemberIds;
 import dev.kvorum.state.request.Request;
 import java.util.List;
@@ -56,9 +55,9 @@ public record ClusterHashes(
         .log("failed hash kv request");
   }
 
-  /// The hashes of this member's latest compactions, by revision.
-  List<KvHash> compactionHashes() {
-    return applyLoop.machine().keys().compactionHashes();
+  /// The revisions of this member's latest compactions, oldest first.
+  List<Long> hashedCompactions() {
+    return applyLoop.machine().keys().hashedCompactions();
   }
 
   /// Runs `then` once this member has applied everything that was committed when it was asked.

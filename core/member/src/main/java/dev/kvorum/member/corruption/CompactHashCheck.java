@@ -14,8 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// Compares the members' hashes of a compaction. Each member computes its hash while it compacts, so the check costs
-/// only the requests. The majority's hash counts as correct.
+/// Compares the members' hashes of a compaction. The majority's hash counts as correct.
 ///
 /// @param found the hash of the leader's own compaction
 record CompactHashCheck(long leader, KvHash found) {

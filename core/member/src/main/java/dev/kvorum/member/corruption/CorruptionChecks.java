@@ -10,7 +10,6 @@ import dev.kvorum.member.request.Reply;
 import dev.kvorum.state.keys.KvHash;
 import dev.kvorum.state.membership.MemberIds;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -134,21 +133,26 @@ public final class CorruptionChecks {
 
   private void compareCompactions(Runnable ended) {
     begins("starting compact hash check");
-    List<KvHash> unchecked =
-        cluster.compactionHashes().stream()
-            .filter(hash -> hash.revision() > checkedRevision)
-            .sorted(Comparator.comparingLong(KvHash::revision).reversed())
-            .toList();
+    List<Long> unchecked =
+        cluster.hashedCompactions().reversed().stream().filter(revision -> revision > checkedRevision).toList();
     compareCompaction(unchecked, 0, ended);
   }
 
   /// Compares from the newest hash backwards, until one comparison has a result.
-  private void compareCompaction(List<KvHash> unchecked, int at, Runnable ended) {
+  private void compareCompaction(List<Long> unchecked, int at, Runnable ended) {
     if (at == unchecked.size()) {
       endCompactions(at, ended);
       return;
     }
-    KvHash hash = unchecked.get(at);
+    cluster.hash(
+        unchecked.get(at),
+        onLoop(
+            own -> compareWithOthers(own, unchecked, at, ended),
+            why -> compareCompaction(unchecked, at + 1, ended)));
+  }
+
+  private void compareWithOthers(KeyHash own, List<Long> unchecked, int at, Runnable ended) {
+    KvHash hash = new KvHash(own.hash(), own.compactRevision(), own.hashRevision());
     cluster.askOthers(
         hash.revision(),
         others -> {

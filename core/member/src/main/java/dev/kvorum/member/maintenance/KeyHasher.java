@@ -14,15 +14,25 @@ import dev.kvorum.state.keys.KvView;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 
 /// Hashes this member's keys for comparisons between members. It reads all history, so it runs on a worker. Any thread.
 public final class KeyHasher {
+  /// The hash at a compaction's revision changes when that compaction ends. etcd's small compactions end before the next
+  /// request arrives, so members agree only if each waits for the end.
+  @FunctionalInterface
+  public interface Compactions {
+    void afterCompactionAt(long revision, Runnable task, Consumer<EtcdException> refused);
+  }
+
   private final AppliedState state;
+  private final Compactions compactions;
   private final Executor workers;
   private final Clock clock;
   private final Meters meters;
 
-  public KeyHasher(AppliedState state, World world, Meters meters) {
+  public KeyHasher(AppliedState state, Compactions compactions, World world, Meters meters) {
+    this.compactions = compactions;
     this.state = state;
     this.workers = world.loops().workers();
     this.clock = world.clock();
@@ -31,6 +41,10 @@ public final class KeyHasher {
 
   /// @param revision 0 for the newest
   public void hash(long revision, Reply<KeyHash> reply) {
+    compactions.afterCompactionAt(revision, () -> hashOnWorker(revision, reply), reply::refuse);
+  }
+
+  private void hashOnWorker(long revision, Reply<KeyHash> reply) {
     try {
       workers.execute(() -> hashNow(revision, reply));
     } catch (RejectedExecutionException full) {

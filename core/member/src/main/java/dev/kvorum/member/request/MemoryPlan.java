@@ -203,6 +203,20 @@ public final class MemoryPlan {
     return bounds.keyBytesMax();
   }
 
+  /// The memory limit of a process in which `keyBytes` leave a fifth of [#keyBytesMax] free. The launcher gives half of
+  /// 384 MiB or more to the heap.
+  public static long memoryMibFor(long keyBytes) {
+    long heapBytes = 3 * keyBytes / 4 * 5;
+    return Math.max(384, Math.ceilDiv(2 * heapBytes, 128 * MIB) * 128);
+  }
+
+  /// A state that needs more cannot be loaded. A member with that much can still compact. A library sets no limit,
+  /// because it does not know the application's heap.
+  public long loadBytesMax() {
+    long neededBytes = bytes(Part.RUNTIME) + bytes(Part.COLLECTOR) + bytes(Part.TLS);
+    return bounds.ownsJvm() ? Math.max(heapBytes() - neededBytes, keyBytesMax()) : Long.MAX_VALUE;
+  }
+
   /// Above this, new connections are closed.
   public long connectionBytesMax() {
     return freeBytes / 2;

@@ -1,6 +1,7 @@
 package dev.kvorum.member.storage;
 
 import dev.kvorum.env.ByteSize;
+import dev.kvorum.state.TooManyKeysException;
 import dev.kvorum.state.backend.BackendSize;
 import dev.kvorum.state.keys.Compaction;
 import dev.kvorum.state.keys.KvHash;
@@ -43,6 +44,7 @@ public final class BackendLog {
   }
 
   /// @param hash null when a stop came in between, so that not all revisions were seen
+  /// @param hash null unless it is computed already
   static void compacted(Compaction compaction, @Nullable KvHash hash, BackendSize size, long tookNanos) {
     LoggingEventBuilder line =
         LOG.atInfo()
@@ -50,9 +52,9 @@ public final class BackendLog {
             .addKeyValue("took", Duration.ofNanos(tookNanos))
             .addKeyValue("number-of-keys-compacted", compaction.deleted());
     sizes(hash == null ? line : hashed(line, hash), size).log("finished scheduled compaction");
-    if (hash == null) {
+    if (compaction.isResumed()) {
       LOG.info("previous compaction was interrupted, skip storing compaction hash value");
-    } else {
+    } else if (hash != null) {
       hashed(LOG.atInfo(), hash)
           .addKeyValue("revision", hash.revision())
           .addKeyValue("compact-revision", hash.compactRevision())
@@ -63,6 +65,13 @@ public final class BackendLog {
   /// The database that a leader sent has been read.
   static void receivedOpened() {
     LOG.info("applySnapshot: opened snapshot backend");
+  }
+
+  static void receivedTooLarge(TooManyKeysException cause) {
+    LOG.atWarn()
+        .addKeyValue("needed-bytes", cause.neededBytes())
+        .addKeyValue("free-bytes", cause.bytesMax())
+        .log("the leader's keys do not fit into the memory beside the old ones; the member restarts to load them");
   }
 
   private static LoggingEventBuilder hashed(LoggingEventBuilder line, KvHash hash) {

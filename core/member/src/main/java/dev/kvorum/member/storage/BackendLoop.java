@@ -12,6 +12,7 @@ import dev.kvorum.member.apply.Halt;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.state.StateMachine;
+import dev.kvorum.state.TooManyKeysException;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BackendCommit;
 import dev.kvorum.state.backend.BackendSnapshot;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Owns bolt's write transaction. It writes batches asynchronously, deletes compacted revisions, defragments the file,
@@ -30,8 +32,9 @@ import org.jspecify.annotations.Nullable;
 public final class BackendLoop {
   private static final long DEFRAGMENT_BYTES_PER_STEP = 1L << 20;
 
-  /// Under write load, each copying step is followed by an equally long pause, which leaves half of the time to writes.
-  private static final long DEFRAGMENT_YIELDS_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  /// For so long after a commit, each step of long work is followed by an equally long pause, which leaves half of the
+  /// time to writes.
+  private static final long YIELDS_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private static final long COMPACTION_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -118,20 +121,21 @@ public final class BackendLoop {
     return progress;
   }
 
-  /// Deletes the next batch of compacted revisions, then calls `stepped` on this loop. Does nothing if another backend
-  /// has replaced `owner`.
-  void compact(Backend owner, Compaction compaction, Consumer<BackendCommit> stepped) {
+  /// Deletes the next batch of compacted revisions, then calls `stepped` on this loop, with the pause that should
+  /// follow. Does nothing if another backend has replaced `owner`.
+  void compact(Backend owner, Compaction compaction, ObjLongConsumer<BackendCommit> stepped) {
     onDisk(
         "compact the backend",
         () -> {
           if (stopped || owner != backend) {
             return;
           }
+          long begun = world.clock().nanos();
           BackendCommit commit = compaction.backendStep(config.compaction().batchRevisions());
           if (commit == null) {
             loop.schedule(COMPACTION_RETRY_NANOS, () -> compact(owner, compaction, stepped));
           } else {
-            stepped.accept(commit);
+            stepped.accept(commit, pauseAfterStep(begun));
           }
         });
   }
@@ -161,9 +165,7 @@ public final class BackendLoop {
       long begun = world.clock().nanos();
       BackendCommit commit = one.work().step(config.batches().defragmentKeys(), DEFRAGMENT_BYTES_PER_STEP);
       if (commit == null) {
-        long ended = world.clock().nanos();
-        boolean yields = written && ended - writtenNanos < DEFRAGMENT_YIELDS_NANOS;
-        loop.schedule(yields ? ended - begun : 0, () -> step(one));
+        loop.schedule(pauseAfterStep(begun), () -> step(one));
       } else {
         defragmenting = null;
         one.end().done(commit);
@@ -175,6 +177,11 @@ public final class BackendLoop {
       defragmenting = null;
       one.end().failed(e);
     }
+  }
+
+  private long pauseAfterStep(long begunNanos) {
+    long ended = world.clock().nanos();
+    return written && ended - writtenNanos < YIELDS_NANOS ? ended - begunNanos : 0;
   }
 
   /// @return the cancelled defragmentation; null when none is running
@@ -195,14 +202,24 @@ public final class BackendLoop {
   ///
   /// @param received the snapshot's file, which is renamed to `db`
   /// @param loaded receives the new state, on this loop
-  void replace(StateMachine machine, Path received, Consumer<StateMachine> loaded) {
+  /// @param tooLarge runs instead if the new state does not fit into the heap beside the old one
+  void replace(StateMachine machine, Path received, Consumer<StateMachine> loaded, Runnable tooLarge) {
+    long heapBytesMax = config.backend().heapBytesMax() - machine.keyBytes();
     onDisk(
         "take over the leader's database",
         () -> {
           world.failpoints().reachDisk(Failpoint.APPLY_BEFORE_OPEN_SNAPSHOT);
           Defragmenting overtaken = giveUpDefragmentation();
           world.disk().rename(received, config.dbFile());
-          StateMachine fresh = openReceived(machine);
+          StateMachine fresh;
+          try {
+            fresh = openReceived(machine, heapBytesMax);
+          } catch (TooManyKeysException e) {
+            stopped = true; // the old database must not stamp the index file
+            BackendLog.receivedTooLarge(e);
+            tooLarge.run();
+            return;
+          }
           world.failpoints().reachDisk(Failpoint.APPLY_AFTER_OPEN_SNAPSHOT);
           backend = fresh.backend();
           connectChecksums();
@@ -215,9 +232,9 @@ public final class BackendLoop {
   }
 
   /// The file can have changed since its receipt.
-  private StateMachine openReceived(StateMachine machine) throws IOException {
+  private StateMachine openReceived(StateMachine machine, long heapBytesMax) throws IOException {
     try {
-      return machine.openReceived(world.disk(), config.dbFile());
+      return machine.openReceived(world.disk(), config.dbFile(), heapBytesMax);
     } catch (CorruptionException e) {
       if (checksumListener != null) {
         checksumListener.damaged(e);

@@ -1,10 +1,12 @@
 package dev.kvorum.member.storage;
 
+import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Clock;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.apply.StateMemory;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.metrics.Meters;
+import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.WaitQueue;
 import dev.kvorum.member.request.WaitingTask;
 import dev.kvorum.state.StateMachine;
@@ -12,12 +14,11 @@ import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.keys.Compaction;
 import dev.kvorum.state.keys.KvHash;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /// Carries out accepted compactions, one after another, in steps between which others are served. Owned by the apply
 /// loop.
 public final class CompactionJob {
-  private static final long LONGER_PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
-
   private final Clock clock;
   private final MemberConfig config;
   private final StateMachine machine;
@@ -87,6 +88,16 @@ public final class CompactionJob {
     proceed();
   }
 
+  /// Runs `task` as soon as no compaction at `revision` is under way, or `refused`. Any thread.
+  public void afterCompactionAt(long revision, Runnable task, Consumer<EtcdException> refused) {
+    if (machine.keys().isCompacting(revision)) {
+      WaitingTask waiter = new WaitingTask(Caller.member(applyLoop.loop()), task, refused);
+      applyLoop.loop().execute(() -> whenIdle(waiter));
+    } else {
+      task.run();
+    }
+  }
+
   /// Starts an accepted compaction, or the next phase of the current one.
   void proceed() {
     Compaction compaction = machine.keys().compaction();
@@ -129,14 +140,13 @@ public final class CompactionJob {
     backendLoop.compact(
         backend,
         compaction,
-        commit ->
+        (commit, pauseNanos) ->
             commits.comeBack(
                 backend,
                 commit,
                 () -> {
                   machine.keys().compacted(compaction, commit);
-                  long stepNanos = clock.nanos() - begun;
-                  meters.compactionStepped(stepNanos);
+                  meters.compactionStepped(clock.nanos() - begun);
                   if (compaction.isFinished()) {
                     phase = Phase.IDLE;
                     tellFinished(compaction, clock.nanos() - begunNanos);
@@ -144,14 +154,10 @@ public final class CompactionJob {
                     listener.run();
                     proceed();
                   } else {
-                    applyLoop.loop().schedule(pauseAfter(stepNanos), () -> deleteMore(compaction));
+                    long nanos = Math.max(pauseNanos, config.compaction().pauseNanos());
+                    applyLoop.loop().schedule(nanos, () -> deleteMore(compaction));
                   }
                 }));
-  }
-
-  /// A slow step shows that processors or the disk are scarce. An equally long pause leaves them to the requests.
-  private long pauseAfter(long stepNanos) {
-    return Math.max(config.compaction().pauseNanos(), Math.min(stepNanos, LONGER_PAUSE_NANOS_MAX));
   }
 
   private void deleteMore(Compaction compaction) {
@@ -163,11 +169,7 @@ public final class CompactionJob {
   private void tellFinished(Compaction compaction, long tookNanos) {
     long unixSeconds = TimeUnit.MILLISECONDS.toSeconds(clock.wallMillis());
     meters.compacted(compaction.deleted(), tookNanos, unixSeconds);
-    KvHash hash =
-        machine.keys().compactionHashes().stream()
-            .filter(one -> one.revision() == compaction.revision())
-            .findFirst()
-            .orElse(null);
+    KvHash hash = machine.keys().knownHash(compaction.revision());
     BackendLog.compacted(compaction, hash, machine.backend().size(), tookNanos);
   }
 

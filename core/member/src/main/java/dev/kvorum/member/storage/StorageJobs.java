@@ -179,7 +179,8 @@ public final class StorageJobs {
   /// Replaces the database with the one from a leader's snapshot.
   ///
   /// @param loaded receives the new state, on the backend loop
-  public void replace(long index, Consumer<StateMachine> loaded) {
+  /// @param tooLarge runs instead if only a restart can load the new state
+  public void replace(long index, Consumer<StateMachine> loaded, Runnable tooLarge) {
     backendLoop.replace(
         machine,
         snapStore.databaseFile(index),
@@ -187,7 +188,8 @@ public final class StorageJobs {
           BackendLog.receivedOpened();
           arriving = fresh;
           loaded.accept(fresh);
-        });
+        },
+        tooLarge);
   }
 
   /// The new state is in place. Ends the jobs of the old state. On the apply loop.

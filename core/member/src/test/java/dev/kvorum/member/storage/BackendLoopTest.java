@@ -40,14 +40,14 @@ class BackendLoopTest {
   void aDefragmentationUnderWayGivesWayToADatabaseFromTheLeader() throws Exception {
     replaceBeside((loop, old, sent, loaded, end) -> {
       loop.defragment(old.backend(), end);
-      loop.replace(old, sent, loaded::complete);
+      loop.replace(old, sent, loaded::complete, () -> loaded.cancel(false));
     });
   }
 
   @Test
   void aDefragmentationAskedForTooLateLeavesTheLeadersDatabaseAlone() throws Exception {
     replaceBeside((loop, old, sent, loaded, end) -> {
-      loop.replace(old, sent, loaded::complete);
+      loop.replace(old, sent, loaded::complete, () -> loaded.cancel(false));
       loop.defragment(old.backend(), end);
     });
   }

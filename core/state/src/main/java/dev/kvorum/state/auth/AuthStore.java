@@ -10,7 +10,6 @@ import dev.kvorum.state.request.AuthRequest;
 import dev.kvorum.state.request.AuthRequest.Permission;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
@@ -39,6 +38,7 @@ public final class AuthStore {
   private final TreeMap<String, Role> roles = new TreeMap<>(BY_BYTES);
   private boolean enabled;
   private long revision;
+  private long heapBytes;
   private volatile AuthView view = new AuthView(false, 0, users, roles);
 
   private AuthStore() {}
@@ -50,14 +50,8 @@ public final class AuthStore {
     byte[] revision = backend.get(BucketName.AUTH, REVISION);
     store.enabled = enabled != null && enabled.length == 1 && enabled[0] == 1;
     store.revision = revision == null || revision.length != Long.BYTES ? 0 : ByteBuffer.wrap(revision).getLong();
-    for (Bytes record : records(backend, BucketName.AUTH_USERS)) {
-      User user = User.decode(record);
-      store.users.put(user.name(), user);
-    }
-    for (Bytes record : records(backend, BucketName.AUTH_ROLES)) {
-      Role role = Role.decode(record);
-      store.roles.put(role.name(), role);
-    }
+    backend.forEach(BucketName.AUTH_USERS, (ignored, record) -> store.keep(User.decode(record)));
+    backend.forEach(BucketName.AUTH_ROLES, (ignored, record) -> store.keep(Role.decode(record)));
     if (store.revision == 0) {
       store.raiseRevision(backend.batch()); // as any member does with a new file
     }
@@ -65,10 +59,9 @@ public final class AuthStore {
     return store;
   }
 
-  private static List<Bytes> records(Backend backend, BucketName bucket) throws IOException {
-    List<Bytes> records = new ArrayList<>();
-    backend.forEach(bucket, (ignored, record) -> records.add(record));
-    return records;
+  /// About what the users and roles take on the heap.
+  public long heapBytes() {
+    return heapBytes;
   }
 
   /// As of the last change. Any thread.
@@ -158,7 +151,8 @@ public final class AuthStore {
 
   private void delete(WriteBatch batch, AuthRequest.UserDelete delete) {
     require(!(enabled && delete.name().equals(ROOT)), EtcdError.INVALID_AUTH_MGMT);
-    users.remove(user(delete.name()).name());
+    heapBytes -= user(delete.name()).heapBytes();
+    users.remove(delete.name());
     batch.delete(BucketName.AUTH_USERS, Bytes.utf8(delete.name()));
     raiseRevision(batch);
   }
@@ -198,7 +192,8 @@ public final class AuthStore {
 
   private void delete(WriteBatch batch, AuthRequest.RoleDelete delete) {
     require(!(enabled && delete.role().equals(ROOT)), EtcdError.INVALID_AUTH_MGMT);
-    roles.remove(role(delete.role()).name());
+    heapBytes -= role(delete.role()).heapBytes();
+    roles.remove(delete.role());
     batch.delete(BucketName.AUTH_ROLES, Bytes.utf8(delete.role()));
     for (User user : List.copyOf(users.values())) {
       if (user.has(delete.role())) {
@@ -248,13 +243,23 @@ public final class AuthStore {
   }
 
   private void put(WriteBatch batch, User user) {
-    users.put(user.name(), user);
+    keep(user);
     batch.put(BucketName.AUTH_USERS, Bytes.utf8(user.name()), user.encode());
   }
 
   private void put(WriteBatch batch, Role role) {
-    roles.put(role.name(), role);
+    keep(role);
     batch.put(BucketName.AUTH_ROLES, Bytes.utf8(role.name()), role.encode());
+  }
+
+  private void keep(User user) {
+    User old = users.put(user.name(), user);
+    heapBytes += user.heapBytes() - (old == null ? 0 : old.heapBytes());
+  }
+
+  private void keep(Role role) {
+    Role old = roles.put(role.name(), role);
+    heapBytes += role.heapBytes() - (old == null ? 0 : old.heapBytes());
   }
 
   private void setEnabled(WriteBatch batch, boolean on) {

@@ -40,6 +40,12 @@ public record Role(String name, List<Permission> permissions) {
     return permission.key().equals(key) && permission.rangeEnd().equals(rangeEnd);
   }
 
+  /// About what the role takes on the heap, also in the maps of the store and of its view.
+  long heapBytes() {
+    long permissionBytes = permissions.stream().mapToLong(one -> 112L + one.key().size() + one.rangeEnd().size()).sum();
+    return 180 + 2L * name.length() + permissionBytes;
+  }
+
   Bytes encode() {
     var out = dev.kvorum.api.authpb.Role.newBuilder().setName(ByteString.copyFromUtf8(name));
     for (Permission permission : permissions) {

@@ -37,6 +37,12 @@ public record User(String name, Bytes passwordHash, List<String> roles, UserAdd.
     return new User(name, passwordHash, roles.stream().filter(other -> !other.equals(role)).toList(), options);
   }
 
+  /// About what the user takes on the heap, also in the maps of the store and of its view.
+  long heapBytes() {
+    long roleBytes = roles.stream().mapToLong(role -> 48 + 2L * role.length()).sum();
+    return 240 + 2L * name.length() + passwordHash.size() + roleBytes;
+  }
+
   Bytes encode() {
     var out = dev.kvorum.api.authpb.User.newBuilder()
         .setName(ByteString.copyFromUtf8(name))

@@ -229,11 +229,11 @@ public final class Backend implements AutoCloseable {
   /// Hears every pair of a bucket, in key order.
   @FunctionalInterface
   public interface Visitor {
-    void visit(Bytes key, Bytes value);
+    void visit(Bytes key, Bytes value) throws IOException;
   }
 
   /// Walks a bucket as of [#read], for loading state when a member starts.
-  public void forEach(BucketName name, Visitor visitor) throws CorruptionException {
+  public void forEach(BucketName name, Visitor visitor) throws IOException {
     Bucket bucket = read.bucket(name);
     if (bucket == null) {
       return;

@@ -27,15 +27,9 @@ public final class RevisionHasher {
   public void add(byte[] key, int keyLength, byte[] record, KeepCheck keep) {
     long main = RevisionKey.main(key);
     boolean kept = main <= compactRev && keep.isKept(record, record.length, main, RevisionKey.sub(key));
-    add(key, keyLength, record, record.length, keep, kept);
-  }
-
-  /// Like the other for a caller that has asked already.
-  void add(byte[] key, int keyLength, byte[] record, int length, KeepCheck keep, boolean kept) {
-    long main = RevisionKey.main(key);
     if (main <= rev && (main > compactRev || kept || leavesNothingOut(keep))) {
       keepsSome |= kept;
-      update(key, keyLength, record, length, main);
+      update(key, keyLength, record, main);
     }
   }
 
@@ -48,12 +42,12 @@ public final class RevisionHasher {
     return keepsNone;
   }
 
-  private void update(byte[] key, int keyLength, byte[] record, int length, long main) {
+  private void update(byte[] key, int keyLength, byte[] record, long main) {
     if (main == compactRev && keyLength == RevisionKey.TOMBSTONE_SIZE) {
       return;
     }
     crc.update(key, 0, keyLength);
-    crc.update(record, 0, length);
+    crc.update(record);
   }
 
   /// Unsigned.

@@ -4,10 +4,14 @@ import dev.kvorum.bolt.Bucket;
 import dev.kvorum.bolt.Cursor;
 import dev.kvorum.bolt.WriteTx;
 import dev.kvorum.env.CorruptionException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// The physical part of one compaction: walks the revisions at or below the compacted one, in bounded steps, deletes
-/// those not kept, and notes in the last step's transaction that it is finished. That step deletes nothing: so the pages
-/// that the ones before gave up count as free by then, and whoever waited for the end sees the space he has won.
+/// The physical part of one compaction: visits the revisions since the compaction before, and the older ones that the
+/// index has marked, in bounded steps. It deletes those not kept, and notes in the last step's transaction that it is
+/// finished. That step deletes nothing: so the pages that the ones before gave up count as free by then, and whoever
+/// waited for the end sees the space he has won.
 ///
 /// After a crash it is begun again from the start: what was deleted is gone, the rest is decided alike.
 ///
@@ -16,17 +20,27 @@ public final class RevisionSweep {
   /// A step ends early after so many bytes of records. Commits wait for the step, and the WAL for the step's sync.
   private static final long STEP_BYTES_MAX = 4 << 20;
 
+  /// What a jump to a marked revision counts for: a leaf, its neighbour and a branch are read and written.
+  private static final long JUMP_BYTES = 12 << 10;
+
+  private final RevisionMarks marks;
   private final long rev;
-  private final RevisionHasher hasher;
+  private final boolean endsCompaction;
+  private final CrcChain newRows = new CrcChain();
   private final byte[] next = RevisionKey.encode(0, 0);
   private final byte[] key = new byte[RevisionKey.TOMBSTONE_SIZE];
+  private List<DeletedRow> deletedOldRows = new ArrayList<>();
+  private @Nullable Boolean keepsNothing;
+  private long visited;
   private long deleted;
   private boolean finished;
 
-  /// @param previousRev the revision compacted at before; -1 for none
-  public RevisionSweep(long previousRev, long rev) {
+  /// @param marks up to the revision compacted at before
+  /// @param endsCompaction false if another sweep has more to delete
+  public RevisionSweep(RevisionMarks marks, long rev, boolean endsCompaction) {
+    this.marks = marks;
     this.rev = rev;
-    this.hasher = new RevisionHasher(previousRev, rev);
+    this.endsCompaction = endsCompaction;
   }
 
   /// @param isFull whether it examined a full batch of revisions, or of bytes
@@ -36,38 +50,72 @@ public final class RevisionSweep {
     Bucket keys = BatchWriter.bucket(tx, BucketName.KEY);
     keys.fillPercent(BatchWriter.ASCENDING_FILL);
     Cursor cursor = keys.cursor();
-    byte[] record = new byte[0]; // reused, because a sweep reads the whole database
+    deletedOldRows = new ArrayList<>();
+    byte[] record = new byte[0];
+    long deletedBefore = deleted;
     int scanned = 0;
     long bytes = 0;
     boolean isFull = false;
-    boolean hasDeleted = false;
-    for (boolean more = cursor.seek(next); more && !isFull; more = cursor.next()) {
+    boolean more = cursor.seek(next);
+    while (more && !isFull) {
       int length = readKey(cursor, tx);
       long main = RevisionKey.main(key);
       if (main > rev) {
         break;
       }
-      int sub = RevisionKey.sub(key);
       int recordLength = cursor.valueLength();
-      if (record.length < recordLength) {
-        record = new byte[recordLength];
+      bytes += recordLength; // also of a row that is passed over, because it may share a page with a deleted one
+      long wanted = marks.next(main);
+      if (wanted > main) {
+        bytes += JUMP_BYTES;
+        RevisionKey.write(next, wanted, 0);
+        more = cursor.seek(next);
+      } else {
+        record = record.length < recordLength ? new byte[recordLength] : record;
+        cursor.copyValue(record, 0);
+        if (!visit(length, record, recordLength, keep)) {
+          cursor.delete();
+          deleted++;
+        }
+        scanned++;
+        more = cursor.next();
       }
-      cursor.copyValue(record, 0);
-      bytes += recordLength;
-      isFull = ++scanned == scanMax || bytes >= STEP_BYTES_MAX;
-      boolean kept = keep.isKept(record, recordLength, main, sub);
-      hasher.add(key, length, record, recordLength, keep, kept);
-      RevisionKey.write(next, main, sub + 1);
-      if (!kept) {
-        cursor.delete();
-        deleted++;
-        hasDeleted = true;
-      }
+      isFull = scanned == scanMax || bytes >= STEP_BYTES_MAX;
     }
-    if (!isFull && !hasDeleted) {
+    if (!isFull && deleted == deletedBefore) {
       finish(tx);
     }
-    return new Step(isFull, hasDeleted);
+    return new Step(isFull, deleted > deletedBefore);
+  }
+
+  /// @return whether the row is kept
+  private boolean visit(int keyLength, byte[] record, int recordLength, KeepCheck keep) {
+    long main = RevisionKey.main(key);
+    int sub = RevisionKey.sub(key);
+    RevisionKey.write(next, main, sub + 1);
+    visited++;
+    boolean isKept = keep.isKept(record, recordLength, main, sub);
+    boolean isOld = main <= marks.last();
+    // If no revision is kept at all, etcd hashes the old rows too, except a tombstone at the compaction before.
+    boolean isLastTombstone = main == marks.last() && keyLength == RevisionKey.TOMBSTONE_SIZE;
+    if (!isOld || (!isKept && !isLastTombstone && keepsNothing(keep))) {
+      newRows.add(key, keyLength);
+      newRows.add(record, recordLength);
+    }
+    if (isOld && !isKept) {
+      CrcChain row = new CrcChain();
+      row.add(key, keyLength);
+      row.add(record, recordLength);
+      deletedOldRows.add(new DeletedRow(main, sub, row.value(), keyLength + recordLength));
+    }
+    return isKept;
+  }
+
+  private boolean keepsNothing(KeepCheck keep) {
+    if (keepsNothing == null) {
+      keepsNothing = !keep.keepsAnything();
+    }
+    return keepsNothing;
   }
 
   private int readKey(Cursor cursor, WriteTx tx) throws CorruptionException {
@@ -82,7 +130,9 @@ public final class RevisionSweep {
   }
 
   private void finish(WriteTx tx) throws CorruptionException {
-    BatchWriter.bucket(tx, BucketName.META).put(MetaKey.FINISHED_COMPACT_REV.array(), RevisionKey.encode(rev, 0));
+    if (endsCompaction) {
+      BatchWriter.bucket(tx, BucketName.META).put(MetaKey.FINISHED_COMPACT_REV.array(), RevisionKey.encode(rev, 0));
+    }
     finished = true;
   }
 
@@ -91,13 +141,23 @@ public final class RevisionSweep {
     return finished;
   }
 
+  /// Revisions read so far.
+  public long visited() {
+    return visited;
+  }
+
   /// Revisions deleted so far.
   public long deleted() {
     return deleted;
   }
 
-  /// The compaction's hash, once finished.
-  public int hash() {
-    return hasher.hash();
+  /// The rows up to the compaction before that the last step has deleted, in order.
+  public List<DeletedRow> deletedOldRows() {
+    return deletedOldRows;
+  }
+
+  /// The end of the compaction's hash, once finished: all of it but the old rows that are kept.
+  public CrcChain newRows() {
+    return newRows;
   }
 }

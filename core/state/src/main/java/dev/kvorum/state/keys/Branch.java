@@ -23,6 +23,7 @@ final class Branch extends Node {
   static final int WIDTH_LOADED = 48;
 
   private static final int ROOM = 4;
+  private static final int SHORT_BOUND_BYTES = 128;
 
   int size;
   Node[] children;
@@ -323,9 +324,14 @@ final class Branch extends Node {
   long leafBytes() {
     long bytes = 0;
     for (int i = 0; i < size; i++) {
-      bytes += children[i].leafBytes();
+      bytes += children[i].leafBytes() + (i == 0 ? 0 : longBoundBytes(bounds[i]));
     }
     return bytes;
+  }
+
+  /// Keys that differ only near their end have bounds as long as themselves. Short bounds are not counted.
+  static int longBoundBytes(byte[] bound) {
+    return Math.max(0, bound.length - SHORT_BOUND_BYTES);
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.kvorum.env.Invariant;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BackendCommit;
 import dev.kvorum.state.backend.KeepCheck;
+import dev.kvorum.state.backend.RevisionMarks;
 import dev.kvorum.state.backend.RevisionSweep;
 import dev.kvorum.state.backend.WriteBatch;
 import java.io.IOException;
@@ -15,29 +16,36 @@ import org.jspecify.annotations.Nullable;
 ///  apply loop     compactIndexStep … true ─┐                       ┌▶ compacted(c, commit) ─┐
 ///  backend loop                            └▶ c.backendStep(1000) ─┘      … until done      └▶ c.backendStep …
 /// ```
-/// The index goes first: it shrinks at once, and then says which revisions the file keeps. The file's part must not
-/// begin before the batch that records the compaction as scheduled is durable ([#isReady]).
+/// The index goes first: it shrinks at once, and then says which revisions of the file to visit and to keep. The
+/// file's part must not begin before the batch that records the compaction as scheduled is durable ([#isReady]).
 public final class Compaction {
+  /// Bounds the memory of the marks. A history with more revisions for each key has marks that stand for several.
+  private static final int MARKS_PER_KEY = 16;
+
+  private static final int MARKS_MIN = 1 << 20;
+
   private final Backend backend;
   private final long previousRevision;
   private final long revision;
-  private final boolean hashes;
+  private final boolean isResumed;
 
   // Apply loop; what the backend loop needs of it is handed over with each step.
   private @Nullable WriteBatch scheduled;
   private byte @Nullable [] nextKey = new byte[0];
   private boolean finished;
-  private @Nullable RevisionSweep sweep;
+  private final RevisionMarks dropped;
+  private final RevisionSweep sweep;
   private @Nullable KeepCheck keep;
 
   /// @param scheduled the batch that records it; null when the file has it
-  /// @param hashes whether the compaction before it was finished, so that its hash covers all since then
-  Compaction(
-      Backend backend, long previousRevision, long revision, boolean hashes, @Nullable WriteBatch scheduled) {
+  Compaction(Backend backend, long previousRevision, long revision, int keyCount, @Nullable WriteBatch scheduled) {
     this.backend = backend;
     this.previousRevision = previousRevision;
     this.revision = revision;
-    this.hashes = hashes;
+    this.isResumed = scheduled == null;
+    int marksMax = Math.clamp((long) MARKS_PER_KEY * keyCount, MARKS_MIN, Integer.MAX_VALUE / 2);
+    this.dropped = new RevisionMarks(previousRevision, marksMax);
+    this.sweep = new RevisionSweep(dropped, revision, true);
     this.scheduled = scheduled;
   }
 
@@ -47,6 +55,11 @@ public final class Compaction {
 
   public long previousRevision() {
     return previousRevision;
+  }
+
+  /// Whether a stop has interrupted it.
+  public boolean isResumed() {
+    return isResumed;
   }
 
   /// Apply loop. Whether [#backendStep] may be called.
@@ -71,7 +84,7 @@ public final class Compaction {
   /// Apply loop: compacts up to `leavesMax` leaves of the index.
   void indexStep(KeyIndex index, int leavesMax) {
     for (int i = 0; i < leavesMax && nextKey != null; i++) {
-      nextKey = index.compactLeaf(nextKey, revision);
+      nextKey = index.compactLeaf(nextKey, revision, dropped);
     }
     if (nextKey == null) {
       look(index.view());
@@ -81,9 +94,6 @@ public final class Compaction {
   /// Apply loop: refreshes the index view that the backend loop queries, so that no old index stays in memory.
   private void look(IndexView index) {
     keep = index.keepCheck(revision, true);
-    if (sweep == null) {
-      sweep = new RevisionSweep(previousRevision, revision);
-    }
   }
 
   /// Apply loop: notes that a batch has become durable.
@@ -93,15 +103,15 @@ public final class Compaction {
     }
   }
 
-  /// Apply loop, after a step's commit was installed. @return the hash to record, once there is one
-  @Nullable KvHash stepped(KeyIndex index) {
-    RevisionSweep now = sweep;
-    if (now == null || !now.isFinished()) {
+  /// Apply loop, after a step's commit was installed. @return `hashes` with what the step adds to them
+  CompactionHashes stepped(KeyIndex index, CompactionHashes hashes) {
+    if (!sweep.isFinished()) {
       look(index.view());
-      return null;
+      return hashes.withDeleted(revision, sweep.deletedOldRows(), index.keyCount());
     }
     finished = true;
-    return hashes ? new KvHash(now.hash(), previousRevision, revision) : null;
+    // A resumed compaction has not seen the rows that were deleted before the stop.
+    return isResumed ? hashes : hashes.withFinished(previousRevision, revision, sweep.newRows());
   }
 
   /// Backend loop: looks at the next `scanMax` revisions of the file, deletes those not kept, commits.
@@ -109,16 +119,20 @@ public final class Compaction {
   /// @return what [KvStore#compacted] is to be given; null while a defragmentation is under way: try again later
   /// @throws IOException final: the member must stop
   public @Nullable BackendCommit backendStep(int scanMax) throws IOException {
-    RevisionSweep now = sweep;
     KeepCheck check = keep;
-    if (now == null || check == null || now.isFinished()) {
+    if (check == null || sweep.isFinished()) {
       throw Invariant.unreachable("a compaction is stepped that is not ready");
     }
-    return backend.compact(now, check, scanMax);
+    return backend.compact(sweep, check, scanMax);
   }
 
   /// Revisions deleted from the file so far.
   public long deleted() {
-    return sweep == null ? 0 : sweep.deleted();
+    return sweep.deleted();
+  }
+
+  /// Revisions read from the file so far.
+  long visited() {
+    return sweep.visited();
   }
 }

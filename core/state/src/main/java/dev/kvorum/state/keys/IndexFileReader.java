@@ -18,6 +18,7 @@ final class IndexFileReader implements KeyIndexLoader.Source {
   private final LeaseBinding leases;
   private final @Nullable RecordDigest records;
   private final boolean isCompacted;
+  private final IndexLimit limit;
   private final CRC32C checksum = new CRC32C();
   private final CRC32C keyChecksum = new CRC32C();
   private final byte[] block = new byte[IndexFile.BLOCK_BYTES + Integer.BYTES];
@@ -38,12 +39,14 @@ final class IndexFileReader implements KeyIndexLoader.Source {
       IndexFile.Header header,
       LeaseBinding leases,
       @Nullable RecordDigest records,
-      boolean isCompacted) {
+      boolean isCompacted,
+      IndexLimit limit) {
     this.file = file;
     this.header = header;
     this.leases = leases;
     this.records = records;
     this.isCompacted = isCompacted;
+    this.limit = limit;
     this.bytesLeft = header.bodyBytes();
   }
 
@@ -114,6 +117,7 @@ final class IndexFileReader implements KeyIndexLoader.Source {
       }
       if (isStored) {
         built = KeyEntry.restored(built, main, sub, created, version, tombstone, slot, valueBytes);
+        limit.requireRoomFor(built.logBytes());
       }
       followsTombstone = tombstone;
       version++;

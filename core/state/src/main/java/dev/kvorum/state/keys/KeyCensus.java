@@ -7,6 +7,9 @@ import java.io.IOException;
 /// each [KeySlice].
 public final class KeyCensus {
   private static final int BATCH_OPERATIONS_MAX = 10_000;
+  private static final int ROW_REVISION_BYTES = 8;
+  private static final int LOG_BYTES = 60;
+  private static final int LOG_REVISION_BYTES = 13;
 
   private final Backend backend;
   private final long sliceBytesMax;
@@ -51,12 +54,18 @@ public final class KeyCensus {
         keys++;
         liveBytes += walk.keyLength() + walk.entry().valueBytes();
       }
+      heapBytes += historyBytes(Math.abs(walk.entry().version()) - 1);
       if (walk.lease() != 0) {
         leased.add(1, walk.key());
       }
     }
     leasedKeys += leased.size();
-    heapBytes += KeyIndex.of(slice.walk()).leafBytes() + leased.heapBytes();
+    heapBytes += KeyIndex.of(slice.walk(), new IndexLimit(Long.MAX_VALUE)).leafBytes() + leased.heapBytes();
+  }
+
+  /// About what the older revisions of a key take: one in the key's row, and more in a [RevisionLog].
+  private static long historyBytes(long revisions) {
+    return revisions <= 1 ? ROW_REVISION_BYTES * revisions : LOG_BYTES + LOG_REVISION_BYTES * revisions;
   }
 
   /// Deletes all keys that have a lease, and commits that.
@@ -82,10 +91,8 @@ public final class KeyCensus {
     revision = Restore.compactedRevision(backend);
     byte[] start = new byte[0];
     while (start != null) {
-      KeySlice slice = new KeySlice(start, sliceBytesMax);
-      RevisionRun run = new RevisionRun(backend, slice);
-      run.read();
-      revision = Math.max(revision, run.last());
+      KeySlice slice = KeySlice.read(backend, start, Long.MAX_VALUE, sliceBytesMax);
+      revision = Math.max(revision, slice.lastRevision());
       start = visitor.visit(slice) ? slice.end() : null;
     }
   }

@@ -101,7 +101,7 @@ record KeyEntry(
     if (Revision.compare(newMain, newSub, main, sub) <= 0) {
       throw new InvariantViolation("revision " + newMain + "." + newSub + " is not above " + main + "." + sub);
     }
-    RevisionLog older = log == null ? new RevisionLog(created, Math.abs(version), 1) : log;
+    RevisionLog older = log == null ? new RevisionArray(created, Math.abs(version), 1) : log;
     return older.append(last, main, sub, !isLive(), valueBytes);
   }
 
@@ -164,14 +164,19 @@ record KeyEntry(
     return start == 0 ? older().baseVersion + position : position - start + 1;
   }
 
-  /// The one older revision of an entry that has one, as a row keeps it beside [#subAt] ([RowLayout]).
-  long before() {
-    return main - older().main(0) << 1 | (older().isTombstone(0) ? 1 : 0);
+  /// An older revision as a row keeps it beside [#subAt] ([RowLayout]).
+  long distanceAt(int position) {
+    return main - older().main(position) << 1 | (older().isTombstone(position) ? 1 : 0);
+  }
+
+  /// Whether the older revisions are too many for a row. A row has one, or two before the deletion of a live key.
+  boolean hasOwnLog() {
+    return last > 2 || (last == 2 && version >= -1);
   }
 
   /// What older revisions take on the heap that are not packed with the newest.
   long logBytes() {
-    return last > 1 && log != null ? log.heapBytes() : 0;
+    return hasOwnLog() && log != null ? log.heapBytes() : 0;
   }
 
   private boolean isInNewestGeneration(int position) {

@@ -1,6 +1,7 @@
 package dev.kvorum.state.keys;
 
 import dev.kvorum.env.Invariant;
+import dev.kvorum.state.backend.RevisionMarks;
 import java.io.IOException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 /// Each branch knows how many live keys its children hold, so counting a range is two walks down. Leaves split where a
 /// key is added behind the last one, not in the middle, so that keys created in order fill their leaves.
-public final class KeyIndex {
+public final class KeyIndex implements RevisionRun.Target {
   private final RowLayout.Catalogue layouts = new RowLayout.Catalogue();
   private @Nullable Node root;
   private long batch = 1;
@@ -36,16 +37,26 @@ public final class KeyIndex {
   public KeyIndex() {}
 
   /// One with these keys, taken in order.
-  static KeyIndex of(KeyIndexLoader.Source source) throws IOException {
+  static KeyIndex of(KeyIndexLoader.Source source, IndexLimit limit) throws IOException {
     KeyIndex index = new KeyIndex();
-    KeyIndexLoader loader = new KeyIndexLoader(index.batch, index.layouts);
+    KeyIndexLoader loader = new KeyIndexLoader(index.batch, index.layouts, limit);
     while (source.next()) {
       loader.add(source.key(), source.entry());
     }
     index.root = loader.finish();
     index.keyCount = loader.keyCount();
-    index.leafBytes = loader.leafBytes();
+    index.leafBytes = index.root == null ? 0 : index.root.leafBytes();
     return index;
+  }
+
+  /// Gives away all keys, and is empty from then on.
+  KeyIndexLoader.Source drain() {
+    LeafDrain drain = new LeafDrain(root);
+    root = null;
+    view = null;
+    keyCount = 0;
+    leafBytes = 0;
+    return drain;
   }
 
   /// The tree as it is now, unchanging.
@@ -70,7 +81,7 @@ public final class KeyIndex {
     return keyCount;
   }
 
-  /// What it takes on the heap, leaves alone: branches are some percent of that. Costs nothing to ask.
+  /// What it takes on the heap, leaves and long bounds alone: branches are some percent of that. Costs nothing to ask.
   long leafBytes() {
     return leafBytes;
   }
@@ -101,7 +112,8 @@ public final class KeyIndex {
   }
 
   /// Adds a revision read from the file; they come in order of revision.
-  void restore(StoredKv kv, long main, int sub, boolean tombstone, int lease) {
+  @Override
+  public void add(StoredKv kv, long main, int sub, boolean tombstone, int lease) {
     edit(
         kv.keyArray(),
         old ->
@@ -109,11 +121,12 @@ public final class KeyIndex {
   }
 
   @FunctionalInterface
-  private interface Change {
+  interface Change {
     KeyEntry apply(@Nullable KeyEntry old);
   }
 
-  private @Nullable KeyEntry edit(byte[] key, Change change) {
+  /// @return what the index knew of the key before
+  @Nullable KeyEntry edit(byte[] key, Change change) {
     view = null;
     before = null;
     if (root == null) {
@@ -167,7 +180,7 @@ public final class KeyIndex {
       return leaf;
     }
     Leaf left = splitLeaf(shared, at, key, entry, rightmost && at == shared.size());
-    leafBytes += left.packedBytes();
+    leafBytes += left.packedBytes() + Branch.longBoundBytes(splitBound);
     if (splitOff instanceof Leaf right) {
       leafBytes += right.packedBytes();
     }
@@ -279,8 +292,9 @@ public final class KeyIndex {
 
   /// Compacts at `rev` the leaf that `from` falls into.
   ///
+  /// @param dropped gets a mark for each dropped revision that it can have one for
   /// @return where the next call begins; null when that was the last leaf
-  byte @Nullable [] compactLeaf(byte[] from, long rev) {
+  byte @Nullable [] compactLeaf(byte[] from, long rev, RevisionMarks dropped) {
     byte[] next = null;
     Node node = root;
     while (node instanceof Branch branch) {
@@ -291,7 +305,7 @@ public final class KeyIndex {
       node = branch.children[at];
     }
     if (node instanceof Leaf leaf && isTouched(leaf, rev)) {
-      shrink(from, shared -> compactEntries(shared, rev));
+      shrink(from, shared -> compactEntries(shared, rev, dropped));
     }
     return next;
   }
@@ -354,6 +368,7 @@ public final class KeyIndex {
         Node child = shrink(shared.children[at], from, change);
         Branch branch = own(shared);
         if (child == null) {
+          leafBytes -= branch.size == 1 ? 0 : Branch.longBoundBytes(branch.bounds[Math.max(at, 1)]);
           branch.remove(at);
         } else {
           branch.set(at, child, child.live());
@@ -366,12 +381,16 @@ public final class KeyIndex {
     };
   }
 
-  private @Nullable Leaf compactEntries(Leaf leaf, long rev) {
+  private @Nullable Leaf compactEntries(Leaf leaf, long rev, RevisionMarks dropped) {
     byte[][] keys = new byte[leaf.size()][];
     KeyEntry[] kept = new KeyEntry[leaf.size()];
     int count = 0;
     for (int row = 0; row < leaf.size(); row++) {
-      KeyEntry entry = leaf.entry(row).compacted(rev);
+      KeyEntry old = leaf.entry(row);
+      for (int at = 0, end = old.firstKept(rev); at < end && old.mainAt(at) <= dropped.last(); at++) {
+        dropped.mark(old.mainAt(at));
+      }
+      KeyEntry entry = old.compacted(rev);
       if (entry != null) {
         keys[count] = leaf.key(row);
         kept[count++] = entry;
@@ -410,7 +429,8 @@ public final class KeyIndex {
     Node both;
     if (a instanceof Leaf leafA && b instanceof Leaf leafB) {
       both = leafA.fitsWith(leafB) ? leafA.join(leafB, batch, layouts) : null;
-      leafBytes += both == null ? 0 : both.heapBytes() - leafA.heapBytes() - leafB.heapBytes();
+      long apart = leafA.heapBytes() + leafB.heapBytes() + Branch.longBoundBytes(branch.bounds[left + 1]);
+      leafBytes += both == null ? 0 : both.heapBytes() - apart;
     } else if (a instanceof Branch branchA && b instanceof Branch branchB) {
       boolean fits = a.size() + b.size() <= Branch.WIDTH_LOADED;
       both = fits ? branchA.join(branchB, branch.bounds[left + 1], batch) : null;
@@ -425,8 +445,13 @@ public final class KeyIndex {
     return true;
   }
 
-  /// Bytes on the heap, as a compressed-pointer JVM lays them out. Walks the whole tree.
-  long heapBytes() {
+  @Override
+  public long heapBytes() {
+    return leafBytes;
+  }
+
+  /// Bytes on the heap with all branches, as a compressed-pointer JVM lays them out. Walks the whole tree.
+  long treeBytes() {
     return root == null ? 0 : root.heapBytes();
   }
 

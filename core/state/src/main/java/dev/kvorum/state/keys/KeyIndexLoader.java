@@ -1,7 +1,9 @@
 package dev.kvorum.state.keys;
 
+import dev.kvorum.state.TooManyKeysException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,7 @@ final class KeyIndexLoader {
 
   private final long batch;
   private final RowLayout.Catalogue layouts;
+  private final IndexLimit limit;
   private final List<Node> nodes = new ArrayList<>();
   private final List<byte[]> bounds = new ArrayList<>();
   private final byte[][] keys = new byte[Leaf.WIDTH_LOADED][];
@@ -27,27 +30,34 @@ final class KeyIndexLoader {
   private int gathered;
   private int textBytes;
   private int keyCount;
-  private long leafBytes;
 
-  KeyIndexLoader(long batch, RowLayout.Catalogue layouts) {
+  KeyIndexLoader(long batch, RowLayout.Catalogue layouts, IndexLimit limit) {
     this.batch = batch;
     this.layouts = layouts;
+    this.limit = limit;
   }
 
-  void add(byte[] key, KeyEntry entry) {
-    if (gathered == Leaf.WIDTH_LOADED || gathered > 0 && textBytes + key.length > Leaf.TEXT_BYTES_MAX) {
+  void add(byte[] key, KeyEntry entry) throws TooManyKeysException {
+    if (gathered == Leaf.WIDTH_LOADED || (gathered > 0 && packedTextBytesWith(key) > Leaf.TEXT_BYTES_MAX)) {
       endLeaf();
     }
+    limit.take(entry.logBytes());
     keys[gathered] = key;
     entries[gathered++] = entry;
     textBytes += key.length;
     keyCount++;
   }
 
-  private void endLeaf() {
-    bounds.add(nodes.isEmpty() ? lastKey : Leaf.divider(lastKey, keys[0]));
+  /// A leaf keeps the common prefix of its keys once.
+  private long packedTextBytesWith(byte[] key) {
+    return textBytes + key.length - (long) gathered * Arrays.mismatch(keys[0], key);
+  }
+
+  private void endLeaf() throws TooManyKeysException {
+    byte[] bound = nodes.isEmpty() ? lastKey : Leaf.divider(lastKey, keys[0]);
     Leaf leaf = Leaf.of(batch, layouts, keys, entries, 0, gathered);
-    leafBytes += leaf.heapBytes();
+    limit.take(leaf.packedBytes() + Branch.longBoundBytes(bound));
+    bounds.add(bound);
     nodes.add(leaf);
     lastKey = keys[gathered - 1];
     gathered = 0;
@@ -58,13 +68,8 @@ final class KeyIndexLoader {
     return keyCount;
   }
 
-  /// Of the leaves made, on the heap. Once finished.
-  long leafBytes() {
-    return leafBytes;
-  }
-
   /// @return the root; null when nothing was added
-  @Nullable Node finish() {
+  @Nullable Node finish() throws TooManyKeysException {
     if (gathered > 0) {
       endLeaf();
     }

@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 /// @param indexIsAhead whether the index has changes of the next revision already, none of which this state has: reads
 ///     must then name the revision explicitly
 /// @param compactRevision history below it is gone; -1 when nothing was ever compacted
-/// @param hashes the newest compactions' hashes, by revision
 record KvState(
     IndexView index,
     boolean indexIsAhead,
@@ -34,7 +33,7 @@ record KvState(
     SharedRead read,
     long currentRevision,
     long compactRevision,
-    List<KvHash> hashes) {
+    CompactionHashes hashes) {
 
   private static final int AT_HAND_MAX = 32;
   private static final int BATCH_KEYS_MIN = 16;
@@ -148,10 +147,9 @@ record KvState(
   }
 
   KvHash hash(long revision) throws CorruptionException {
-    for (KvHash known : hashes) {
-      if (known.revision() == revision) {
-        return known;
-      }
+    KvHash ofCompaction = hashes.compute(revision, this);
+    if (ofCompaction != null) {
+      return ofCompaction;
     }
     if (revision > 0 && revision < compactRevision) {
       throw EtcdException.of(EtcdError.COMPACTED);

@@ -4,6 +4,7 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Invariant;
+import dev.kvorum.state.TooManyKeysException;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BackendCommit;
 import dev.kvorum.state.backend.BucketName;
@@ -11,10 +12,9 @@ import dev.kvorum.state.backend.MetaKey;
 import dev.kvorum.state.backend.RevisionKey;
 import dev.kvorum.state.backend.WriteBatch;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -34,15 +34,14 @@ import org.jspecify.annotations.Nullable;
 /// ```
 public final class KvStore implements AutoCloseable {
   private static final long FIRST_REVISION = 1;
-  private static final int HASHES_MAX = 10;
 
   private final Backend backend;
   private final LeaseBinding leases;
   private final KeyIndex index;
   private final IndexOrigin indexOrigin;
   private final int changesHeldMax;
-  private final ArrayDeque<Compaction> compactions = new ArrayDeque<>();
-  private List<KvHash> hashes = List.of();
+  private final Queue<Compaction> compactions = new ConcurrentLinkedQueue<>();
+  private CompactionHashes hashes = CompactionHashes.NONE;
   private long currentRevision;
   private long compactRevision;
   private long changeCount;
@@ -61,7 +60,7 @@ public final class KvStore implements AutoCloseable {
     this.currentRevision =
         Math.max(Math.max(FIRST_REVISION, restored.lastRevision()), Math.max(compactRevision, scheduled));
     if (scheduled > compactRevision) {
-      compactions.add(new Compaction(backend, compactRevision, scheduled, false, null));
+      compactions.add(new Compaction(backend, compactRevision, scheduled, index.keyCount(), null));
       compactRevision = scheduled;
     }
     publish();
@@ -74,24 +73,35 @@ public final class KvStore implements AutoCloseable {
   /// @param helpers may read parts of the file in parallel; they need not run at all
   public static KvStore open(Backend backend, LeaseBinding leases, int changesHeldMax, Executor helpers)
       throws IOException {
-    return open(backend, leases, changesHeldMax, helpers, null);
+    return open(backend, leases, changesHeldMax, helpers, null, Long.MAX_VALUE);
   }
 
   /// The same, but takes the index from `indexFile` if that file exists and fits the db.
+  ///
+  /// @throws TooManyKeysException if the keys and the leases need more than `bytesMax` of the heap
   public static KvStore open(
-      Backend backend, LeaseBinding leases, int changesHeldMax, Executor helpers, @Nullable IndexFile indexFile)
+      Backend backend, LeaseBinding leases, int changesHeldMax, Executor helpers, @Nullable IndexFile indexFile,
+      long bytesMax)
       throws IOException {
-    Restore.Result restored = Restore.from(backend, leases, helpers, indexFile);
-    KvStore store = new KvStore(backend, leases, changesHeldMax, restored);
-    store.attachLeases();
-    return store;
+    long leaseBytes = leases.heapBytes();
+    Restore.Result restored;
+    try {
+      restored = Restore.from(backend, leases, helpers, indexFile, bytesMax - leaseBytes);
+    } catch (TooManyKeysException e) {
+      throw new TooManyKeysException(bytesMax, e.neededBytes() + leaseBytes);
+    }
+    attach(restored.index(), leases, bytesMax);
+    return new KvStore(backend, leases, changesHeldMax, restored);
   }
 
-  private void attachLeases() {
+  private static void attach(KeyIndex index, LeaseBinding leases, long bytesMax) throws TooManyKeysException {
     IndexView.Walk walk = index.peek().walk(KeyRange.from(Bytes.EMPTY));
     while (walk.next()) {
       if (walk.lease() != 0) {
         leases.attach(walk.lease(), walk.key());
+        if (leases.heapBytes() > bytesMax - index.heapBytes()) {
+          throw new TooManyKeysException(bytesMax, leases.heapBytes() + 2 * index.heapBytes());
+        }
       }
     }
   }
@@ -243,7 +253,7 @@ public final class KvStore implements AutoCloseable {
     }
     WriteBatch batch = backend.batch();
     batch.put(BucketName.META, MetaKey.SCHEDULED_COMPACT_REV, Bytes.wrap(RevisionKey.encode(revision, 0)));
-    Compaction compaction = new Compaction(backend, compactRevision, revision, compactions.isEmpty(), batch);
+    Compaction compaction = new Compaction(backend, compactRevision, revision, index.keyCount(), batch);
     compactRevision = revision;
     compactions.add(compaction);
     return compaction;
@@ -271,27 +281,27 @@ public final class KvStore implements AutoCloseable {
   public void compacted(Compaction compaction, BackendCommit commit) {
     Invariant.check(compaction == compactions.peek(), "compactions are carried out out of order");
     backend.committed(commit);
-    KvHash hash = compaction.stepped(index);
+    hashes = compaction.stepped(index, hashes);
+    publish();
     if (compaction.isFinished()) {
       compactions.remove();
     }
-    if (hash != null) {
-      remember(hash);
-    }
-    publish();
   }
 
-  private void remember(KvHash hash) {
-    List<KvHash> known = new ArrayList<>(hashes);
-    known.add(hash);
-    known.sort(Comparator.comparingLong(KvHash::revision));
-    int excess = Math.max(0, known.size() - HASHES_MAX);
-    hashes = List.copyOf(known.subList(excess, known.size()));
+  /// The revisions of the newest compactions that were carried out since the store was opened, oldest first.
+  /// [KvView#hashByRevision] gives their hashes.
+  public List<Long> hashedCompactions() {
+    return hashes.revisions();
   }
 
-  /// The hashes of the newest compactions carried out since the store was opened, at most ten, by revision.
-  public List<KvHash> compactionHashes() {
-    return hashes;
+  /// The hash of the compaction at `revision`, if that needs no reading.
+  public @Nullable KvHash knownHash(long revision) {
+    return hashes.known(revision);
+  }
+
+  /// Whether a compaction at `revision` is accepted, and its end not yet published. Any thread.
+  public boolean isCompacting(long revision) {
+    return compactions.stream().anyMatch(compaction -> compaction.revision() == revision);
   }
 
   /// Stops handing out views. Those held stay readable.

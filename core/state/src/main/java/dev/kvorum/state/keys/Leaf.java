@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///  text    /registry/pods/default/nginx-12
 ///  rows    end 1, main 7, …  │  end 2, main 12, age 4, changes 1, older 1, …     see [RowLayout]
 ///  live    1 1
-///  logs    null                                          unless a key has more than one older revision
+///  logs    null                                          unless a key has more older revisions than a row
 /// ```
 /// A key object and an entry object for each of a million keys would take 120 MB; this takes about 20, and a copy of a
 /// leaf, which each batch of changes begins with, copies some hundred bytes. Keys never change in place: a leaf with one
@@ -89,7 +89,7 @@ final class Leaf extends Node {
       layout.end(rows, row, end - prefix);
       layout.write(rows, row, entry);
       live |= entry.isLive() ? 1L << row : 0;
-      if (entry.last() > 1) {
+      if (entry.hasOwnLog()) {
         logs = logs == null ? new RevisionLog[size] : logs;
         logs[row] = entry.log();
       }
@@ -219,12 +219,9 @@ final class Leaf extends Node {
     long created = main - layout.age(rows, row);
     long version = layout.changes(rows, row) + 1;
     int older = layout.older(rows, row);
-    RevisionLog log = null;
-    if (older == 1) {
-      int bytes = layout.beforeBytes(rows, row);
-      log = RevisionLog.of(main, layout.before(rows, row), layout.beforeSub(rows, row), bytes, created, version);
-    } else if (older > 1 && logs != null) {
-      log = logs[row];
+    RevisionLog log = older > 1 && logs != null ? logs[row] : null;
+    if (log == null && older > 0) {
+      log = layout.olderRevisions(rows, row, created, version);
     }
     return new KeyEntry(
         main, layout.sub(rows, row), created, isLive(row) ? version : -version, log, older, layout.lease(rows, row),
@@ -253,7 +250,7 @@ final class Leaf extends Node {
     layout.write(rows, row, entry);
     long bit = 1L << row;
     live = entry.isLive() ? live | bit : live & ~bit;
-    RevisionLog log = entry.last() > 1 ? entry.log() : null;
+    RevisionLog log = entry.hasOwnLog() ? entry.log() : null;
     if (log != null && logs == null) {
       logs = new RevisionLog[size];
     }
@@ -303,7 +300,7 @@ final class Leaf extends Node {
     long newLive = below | (live ^ below) << 1 | (entry.isLive() ? 1L << at : 0);
     Leaf leaf =
         new Leaf(newOwner, size + 1, prefix, newText, layout, rowsAround(at, start + added, entry), newLive, null);
-    RevisionLog log = entry.last() > 1 ? entry.log() : null;
+    RevisionLog log = entry.hasOwnLog() ? entry.log() : null;
     if (logs != null || log != null) {
       leaf.logs = logsAround(at, log);
     }

@@ -20,6 +20,11 @@ public interface LeaseBinding {
   /// @param slot of the lease to which `key` is attached
   void detach(int slot, byte[] key);
 
+  /// What the leases and their lists of keys take on the heap.
+  default long heapBytes() {
+    return 0;
+  }
+
   /// A store without leases, for tools and tests.
   LeaseBinding NONE =
       new LeaseBinding() {

@@ -31,7 +31,7 @@ abstract sealed class Node permits Leaf, Branch {
   /// Bytes on the heap of this subtree, as a compressed-pointer JVM lays them out.
   abstract long heapBytes();
 
-  /// The leaves' part of [#heapBytes].
+  /// The part of [#heapBytes] that leaves and long bounds take.
   abstract long leafBytes();
 
   static long arrayBytes(long elements) {

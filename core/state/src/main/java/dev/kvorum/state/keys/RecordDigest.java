@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// What an [IndexFile] is verified against: which revisions the db has, and a sum of hashes over everything that the
 /// index takes from their records. The sum does not depend on the order, so it compares the db, which is in order of
 /// revision, with the file, which is in order of key. It takes 8 bytes a record, and 12 where keys have leases.
-final class RecordDigest {
+final class RecordDigest implements RevisionRun.Target {
   /// What [#slotOf] says of a revision that the db does not have.
   static final int ABSENT = -1;
 
@@ -20,6 +20,7 @@ final class RecordDigest {
   private final List<Chunk> chunks = new ArrayList<>();
   private long[] firstMains = new long[0];
   private long sum;
+  private long heapBytes;
 
   /// Consecutive records. A revision is one number: its distance from `firstMain`, then its sub.
   private static final class Chunk {
@@ -41,17 +42,19 @@ final class RecordDigest {
     }
   }
 
-  /// Adds a record. Records come in order of revision.
-  void add(long main, int sub, boolean tombstone, StoredKv kv, int slot) {
+  @Override
+  public void add(StoredKv kv, long main, int sub, boolean tombstone, int slot) {
     int keyHash = hashKey(keyChecksum, kv.keyArray());
     sum += hash(keyHash, main, sub, tombstone, kv.createRevision(), kv.version(), slot, kv.valueLength());
     if (chunks.isEmpty() || chunks.getLast().size == CHUNK_RECORDS || !chunks.getLast().reaches(main)) {
       chunks.add(new Chunk(main));
+      heapBytes += CHUNK_RECORDS * Long.BYTES;
     }
     Chunk chunk = chunks.getLast();
     if (slot != 0) {
       if (chunk.slots == null) {
         chunk.slots = new int[CHUNK_RECORDS];
+        heapBytes += CHUNK_RECORDS * Integer.BYTES;
       }
       chunk.slots[chunk.size] = slot;
     }
@@ -64,10 +67,16 @@ final class RecordDigest {
     for (RecordDigest part : parts) {
       whole.chunks.addAll(part.chunks);
       whole.sum += part.sum;
+      whole.heapBytes += part.heapBytes;
     }
     whole.firstMains = new long[whole.chunks.size()];
     Arrays.setAll(whole.firstMains, i -> whole.chunks.get(i).firstMain);
     return whole;
+  }
+
+  @Override
+  public long heapBytes() {
+    return heapBytes;
   }
 
   long sum() {

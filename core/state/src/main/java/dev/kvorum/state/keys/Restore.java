@@ -1,11 +1,13 @@
 package dev.kvorum.state.keys;
 
+import dev.kvorum.bolt.Cursor;
 import dev.kvorum.bolt.Dividers;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.Parts;
+import dev.kvorum.state.TooManyKeysException;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BucketName;
 import dev.kvorum.state.backend.MetaKey;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Rebuilds a store's key index: from the [IndexFile] as far as that goes, and from the records of the db after that.
@@ -23,14 +26,21 @@ import org.jspecify.annotations.Nullable;
 /// index of its own. These are then merged in order of keys, a key's revisions in order of runs, with the index file
 /// first. The result depends only on the db: not on who read what, and not on whether an index file was used.
 ///
+/// The runs can each hold the same keys, so each has a small part of the memory. A run that has filled its part waits
+/// for the merge of those before it, and then goes on alone, into the merged index.
+///
 /// Source: backend-schema §3.1.
 final class Restore {
   /// More runs could be read by more workers, but merging them, which one does alone, takes longer with each.
   private static final int RUNS_MAX = 4;
 
+  /// The runs together take at most an eighth of the memory.
+  private static final int RUN_PARTS = 8 * RUNS_MAX;
+
   private final Backend backend;
   private final LeaseBinding leases;
   private final Executor helpers;
+  private final long bytesMax;
   private final List<byte[]> dividers;
   private final long finished;
   private final long scheduled;
@@ -45,7 +55,8 @@ final class Restore {
       long scheduledCompactRevision,
       IndexOrigin origin) {}
 
-  private Restore(Backend backend, LeaseBinding leases, Executor helpers) throws IOException {
+  private Restore(Backend backend, LeaseBinding leases, Executor helpers, long bytesMax) throws IOException {
+    this.bytesMax = bytesMax;
     this.backend = backend;
     this.leases = leases;
     this.helpers = helpers;
@@ -56,9 +67,11 @@ final class Restore {
 
   /// @param helpers who may take part in reading the db
   /// @param indexFile null to read only the db
-  static Result from(Backend backend, LeaseBinding leases, Executor helpers, @Nullable IndexFile indexFile)
+  /// @throws TooManyKeysException if the index needs more than `bytesMax`
+  static Result from(
+      Backend backend, LeaseBinding leases, Executor helpers, @Nullable IndexFile indexFile, long bytesMax)
       throws IOException {
-    Restore restore = new Restore(backend, leases, helpers);
+    Restore restore = new Restore(backend, leases, helpers, bytesMax);
     if (indexFile == null || !indexFile.disk().exists(indexFile.path())) {
       return restore.scan(IndexOrigin.Kind.NO_FILE, "");
     }
@@ -66,53 +79,112 @@ final class Restore {
       IndexFile.Header header = IndexFile.Header.read(file);
       return restore.load(file, header, indexFile.isStamped(file, header, backend));
     } catch (IOException e) {
-      // If the db is what is damaged, the scan fails too.
+      // If the db is what is damaged or too large, the scan fails too.
       return restore.scan(IndexOrigin.Kind.REJECTED_FILE, String.valueOf(e.getMessage()));
     }
   }
 
   private Result scan(IndexOrigin.Kind kind, String rejection) throws IOException {
-    List<RevisionRun> runs = runs(new byte[0], null, false);
-    read(runs);
-    KeyIndex index = runs.size() == 1 ? runs.getFirst().index() : KeyIndex.of(new RunMerge(null, runs));
-    return new Result(index, last(runs), finished, scheduled, new IndexOrigin(kind, null, records(runs), rejection));
+    List<RevisionRun> runs = runs(new byte[0], null);
+    List<KeyIndex> parts = Stream.generate(KeyIndex::new).limit(runs.size()).toList();
+    Parts.run(
+        helpers, runs.size() - 1, runs.size(), i -> runs.get(i).readInto(parts.get(i), bytesMax / RUN_PARTS));
+    try {
+      KeyIndex index = merge(null, runs, parts, new IndexLimit(bytesMax));
+      requireAdjacent(runs);
+      return new Result(index, last(runs), finished, scheduled, new IndexOrigin(kind, null, records(runs), rejection));
+    } catch (TooManyKeysException e) {
+      double allOverRead = (double) countRecords() / Math.max(1, records(runs));
+      throw new TooManyKeysException(bytesMax, (long) (e.neededBytes() * allOverRead));
+    }
+  }
+
+  private long countRecords() throws CorruptionException {
+    Cursor cursor = backend.read().keys().cursor();
+    long count = 0;
+    for (boolean more = cursor.first(); more; more = cursor.next()) {
+      count++;
+    }
+    return count;
   }
 
   private Result load(DiskFile file, IndexFile.Header header, boolean hasStamp) throws IOException {
     boolean isCompacted = finished != header.compactRevision() || scheduled > finished;
     boolean isStamped = hasStamp && !isCompacted;
     byte[] firstUnsaved = RevisionKey.encode(header.revision() + 1, 0);
-    List<RevisionRun> saved = isStamped ? List.of() : runs(new byte[0], firstUnsaved, true);
-    List<RevisionRun> unsaved = runs(firstUnsaved, null, false);
-    List<RevisionRun> all = new ArrayList<>(saved);
-    all.addAll(unsaved);
-    read(all);
-    RecordDigest digest = isStamped ? null : RecordDigest.join(saved.stream().map(RevisionRun::digest).toList());
-    IndexFileReader reader = new IndexFileReader(file, header, leases, digest, isCompacted);
-    KeyIndex index = KeyIndex.of(new RunMerge(reader, unsaved));
+    List<RevisionRun> saved = isStamped ? List.of() : runs(new byte[0], firstUnsaved);
+    List<RecordDigest> digests = Stream.generate(RecordDigest::new).limit(saved.size()).toList();
+    List<RevisionRun> unsaved = runs(firstUnsaved, null);
+    List<KeyIndex> parts = Stream.generate(KeyIndex::new).limit(unsaved.size()).toList();
+    int count = unsaved.size() + saved.size();
+    Parts.run(
+        helpers,
+        count - 1,
+        count,
+        i -> {
+          if (i < unsaved.size()) { // first, because an index takes longer than a digest
+            unsaved.get(i).readInto(parts.get(i), bytesMax / RUN_PARTS);
+          } else {
+            saved.get(i - unsaved.size()).readInto(digests.get(i - unsaved.size()), bytesMax / 2 / saved.size());
+          }
+        });
+    if (!saved.stream().allMatch(RevisionRun::isDone)) {
+      throw new IOException("its verification needs too much memory");
+    }
+    RecordDigest digest = isStamped ? null : RecordDigest.join(digests);
+    IndexLimit limit = new IndexLimit(bytesMax - (digest == null ? 0 : digest.heapBytes()));
+    IndexFileReader reader = new IndexFileReader(file, header, leases, digest, isCompacted, limit);
+    KeyIndex index = merge(reader, unsaved, parts, limit);
+    requireAdjacent(Stream.concat(saved.stream(), unsaved.stream()).toList());
     IndexOrigin.Kind kind = isStamped ? IndexOrigin.Kind.STAMPED_FILE : IndexOrigin.Kind.VERIFIED_FILE;
     IndexOrigin origin = new IndexOrigin(kind, isCompacted ? null : header, records(unsaved), "");
     return new Result(index, Math.max(reader.lastRevision(), last(unsaved)), finished, scheduled, origin);
   }
 
+  /// Joins what the runs have read, and has them read the rest.
+  ///
+  /// @param saved the revisions before those of the runs; null for none
+  /// @param parts what each run has read so far. They end empty
+  /// @param limit the one that `saved` observes
+  private static KeyIndex merge(
+      KeyIndexLoader.@Nullable Source saved, List<RevisionRun> runs, List<KeyIndex> parts, IndexLimit limit)
+      throws IOException {
+    List<KeyIndexLoader.Source> sources = new ArrayList<>();
+    if (saved != null) {
+      sources.add(saved);
+    }
+    for (int i = 0; ; i++) {
+      RevisionRun run = runs.get(i);
+      boolean isLast = i + 1 == runs.size();
+      sources.add(parts.get(i).drain());
+      if (isLast || !run.isDone()) {
+        KeyIndex index = KeyIndex.of(new RunMerge(sources), limit);
+        run.readInto(index, limit.bytesMax());
+        limit.reset();
+        limit.requireRoomFor(index.heapBytes());
+        if (isLast) {
+          return index;
+        }
+        sources = new ArrayList<>(List.of(index.drain()));
+      }
+    }
+  }
+
   /// @param to null for the end of the db
-  /// @param digests whether the runs make digests instead of indexes
-  private List<RevisionRun> runs(byte[] from, byte @Nullable [] to, boolean digests) {
+  private List<RevisionRun> runs(byte[] from, byte @Nullable [] to) {
     List<RevisionRun> runs = new ArrayList<>();
     byte[] start = from;
     for (byte[] divider : dividers) {
       if (Arrays.compareUnsigned(divider, from) > 0 && (to == null || Arrays.compareUnsigned(divider, to) < 0)) {
-        runs.add(new RevisionRun(backend, leases, start, divider, digests));
+        runs.add(new RevisionRun(backend, leases, start, divider));
         start = divider;
       }
     }
-    runs.add(new RevisionRun(backend, leases, start, to, digests));
+    runs.add(new RevisionRun(backend, leases, start, to));
     return runs;
   }
 
-  private void read(List<RevisionRun> runs) throws IOException {
-    // The newest first: a run that makes an index takes longer than one that makes a digest.
-    Parts.run(helpers, runs.size() - 1, runs.size(), number -> runs.get(runs.size() - 1 - number).read());
+  private static void requireAdjacent(List<RevisionRun> runs) throws CorruptionException {
     for (int i = 0; i + 1 < runs.size(); i++) {
       runs.get(i).requireFollowedBy(runs.get(i + 1));
     }

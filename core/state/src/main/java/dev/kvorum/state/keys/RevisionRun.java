@@ -8,20 +8,25 @@ import dev.kvorum.state.backend.RevisionKey;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Some of the file's revisions, one behind another, read into an index or a digest of their own. One thread's at
-/// a time.
+/// Some of the file's revisions, one behind another, read into a [Target]. One thread's at a time.
 final class RevisionRun {
+  /// Takes records in the order of their revisions.
+  interface Target {
+    /// @param lease the slot of the record's lease; 0 for none
+    void add(StoredKv kv, long main, int sub, boolean tombstone, int lease);
+
+    long heapBytes();
+  }
+
   private final Backend backend;
   private final byte[] from;
   private final byte @Nullable [] to;
   private final LeaseBinding leases;
-  private final KeyIndex index = new KeyIndex();
-  private final RecordDigest digest = new RecordDigest();
-  private final boolean digests;
 
   private final byte[] key = new byte[RevisionKey.TOMBSTONE_SIZE];
-  private byte[] record = new byte[4096];
-  private @Nullable KeySlice slice;
+  private @Nullable Cursor cursor;
+  private boolean more;
+  private boolean isDone;
   private long records;
   private long last;
   private int lastSub = -1;
@@ -33,41 +38,39 @@ final class RevisionRun {
   /// @param leases there are
   /// @param from where it begins, as the `key` bucket spells revisions
   /// @param to where the next begins; null for the last
-  /// @param digests whether it fills [#digest] instead of [#index]
-  RevisionRun(Backend backend, LeaseBinding leases, byte[] from, byte @Nullable [] to, boolean digests) {
-    this.digests = digests;
+  RevisionRun(Backend backend, LeaseBinding leases, byte[] from, byte @Nullable [] to) {
     this.backend = backend;
     this.leases = leases;
     this.from = from;
     this.to = to;
   }
 
-  /// A run of all revisions, which fills `target` instead of [#index].
-  RevisionRun(Backend backend, KeySlice target) {
-    this(backend, LeaseBinding.NONE, new byte[0], null, false);
-    this.slice = target;
-  }
-
-  void read() throws CorruptionException {
-    Cursor cursor = backend.read().keys().cursor();
-    boolean more = cursor.seek(from);
-    entered = more ? cursor.key() : null;
-    for (; more && readKey(cursor); more = cursor.next()) {
-      int length = cursor.valueLength();
-      if (length > record.length) {
-        record = new byte[Math.max(length, 2 * record.length)];
-      }
-      cursor.copyValue(record, 0);
-      try {
-        restore(cursor.keyLength() == RevisionKey.TOMBSTONE_SIZE, StoredKv.decode(record, length));
-      } catch (InvariantViolation e) {
-        CorruptionException corruption = corrupt("the record of revision " + last + " is none: " + e.getMessage());
-        corruption.initCause(e);
-        throw corruption;
+  /// Reads on until the run [#isDone], or `target` takes more than `bytesMax`.
+  void readInto(Target target, long bytesMax) throws CorruptionException {
+    Cursor at = cursor;
+    if (at == null) {
+      at = backend.read().keys().cursor();
+      cursor = at;
+      more = at.seek(from);
+      entered = more ? at.key() : null;
+    }
+    byte[] record = new byte[4096];
+    while (!isDone && target.heapBytes() <= bytesMax) {
+      if (more && readKey(at)) {
+        int length = at.valueLength();
+        record = length > record.length ? new byte[Math.max(length, 2 * record.length)] : record;
+        at.copyValue(record, 0);
+        restore(target, at.keyLength() == RevisionKey.TOMBSTONE_SIZE, record, length);
+        more = at.next();
+      } else {
+        left = more ? at.key() : null;
+        isDone = true;
       }
     }
-    left = more ? cursor.key() : null;
-    record = new byte[0];
+  }
+
+  boolean isDone() {
+    return isDone;
   }
 
   /// Holds against each other where this run ended, reading on, and where `next` began, having looked for its beginning:
@@ -79,15 +82,15 @@ final class RevisionRun {
   }
 
   /// @return false when it belongs to the next run
-  private boolean readKey(Cursor cursor) throws CorruptionException {
-    int length = cursor.keyLength();
-    if (cursor.isBucket()) {
+  private boolean readKey(Cursor at) throws CorruptionException {
+    int length = at.keyLength();
+    if (at.isBucket()) {
       throw corrupt("the key bucket holds a bucket");
     }
     if (length != RevisionKey.SIZE && length != RevisionKey.TOMBSTONE_SIZE) {
       throw corrupt("the key bucket has a key of " + length + " bytes");
     }
-    cursor.copyKey(key, 0);
+    at.copyKey(key, 0);
     if (to != null && Arrays.compareUnsigned(key, 0, length, to, 0, to.length) >= 0) {
       return false;
     }
@@ -104,28 +107,20 @@ final class RevisionRun {
     return true;
   }
 
-  private void restore(boolean tombstone, StoredKv kv) {
-    int lease = tombstone ? 0 : leases.slotOf(kv.lease());
-    records++;
-    if (slice != null) {
-      slice.add(kv, last, lastSub, tombstone);
-    } else if (digests) {
-      digest.add(last, lastSub, tombstone, kv, lease);
-    } else {
-      index.restore(kv, last, lastSub, tombstone, lease);
+  private void restore(Target target, boolean tombstone, byte[] record, int length) throws CorruptionException {
+    try {
+      StoredKv kv = StoredKv.decode(record, length);
+      target.add(kv, last, lastSub, tombstone, tombstone ? 0 : leases.slotOf(kv.lease()));
+      records++;
+    } catch (InvariantViolation e) {
+      CorruptionException corruption = corrupt("the record of revision " + last + " is none: " + e.getMessage());
+      corruption.initCause(e);
+      throw corruption;
     }
   }
 
   private CorruptionException corrupt(String what) {
     return new CorruptionException(backend.file(), 0, what);
-  }
-
-  KeyIndex index() {
-    return index;
-  }
-
-  RecordDigest digest() {
-    return digest;
   }
 
   long records() {

@@ -18,12 +18,13 @@ import java.util.Map;
 ///   1     4      0     4                      1                         1             0       4        0      … put again
 /// ```
 /// `before` is how far the older revision lies below `main`, shifted left by one; the last bit marks a tombstone.
-/// Two more numbers end the row: the lengths of the newest value and of the older one.
+/// The lengths of the newest value and of the older one follow. A deleted key's row has room for a second older
+/// revision (`first`), so that a deletion, which is never refused, does not multiply a key's memory.
 ///
 /// A number is read as eight bytes and masked, so rows have eight bytes of room behind the last. Immutable; those of one
 /// index with the same widths are the same object ([Catalogue]).
 final class RowLayout {
-  static final int FIELDS = 11;
+  static final int FIELDS = 14;
 
   /// Behind the last row, so that its numbers can be read like all others.
   static final int ROOM = Long.BYTES;
@@ -41,6 +42,9 @@ final class RowLayout {
   private static final int BEFORE_SUB = 8;
   private static final int BYTES = 9;
   private static final int BEFORE_BYTES = 10;
+  private static final int FIRST = 11;
+  private static final int FIRST_SUB = 12;
+  private static final int FIRST_BYTES = 13;
 
   /// Four bits for each field's width, the first lowest.
   final long widths;
@@ -56,6 +60,9 @@ final class RowLayout {
   private final int beforeSubAt;
   private final int bytesAt;
   private final int beforeBytesAt;
+  private final int firstAt;
+  private final int firstSubAt;
+  private final int firstBytesAt;
   private final long endMask;
   private final long mainMask;
   private final long subMask;
@@ -67,6 +74,9 @@ final class RowLayout {
   private final long beforeSubMask;
   private final long bytesMask;
   private final long beforeBytesMask;
+  private final long firstMask;
+  private final long firstSubMask;
+  private final long firstBytesMask;
 
   private RowLayout(long widths) {
     this.widths = widths;
@@ -80,7 +90,10 @@ final class RowLayout {
     this.beforeSubAt = beforeAt + width(widths, BEFORE);
     this.bytesAt = beforeSubAt + width(widths, BEFORE_SUB);
     this.beforeBytesAt = bytesAt + width(widths, BYTES);
-    this.stride = beforeBytesAt + width(widths, BEFORE_BYTES);
+    this.firstAt = beforeBytesAt + width(widths, BEFORE_BYTES);
+    this.firstSubAt = firstAt + width(widths, FIRST);
+    this.firstBytesAt = firstSubAt + width(widths, FIRST_SUB);
+    this.stride = firstBytesAt + width(widths, FIRST_BYTES);
     this.endMask = mask(width(widths, END));
     this.mainMask = mask(width(widths, MAIN));
     this.subMask = mask(width(widths, SUB));
@@ -92,6 +105,9 @@ final class RowLayout {
     this.beforeSubMask = mask(width(widths, BEFORE_SUB));
     this.bytesMask = mask(width(widths, BYTES));
     this.beforeBytesMask = mask(width(widths, BEFORE_BYTES));
+    this.firstMask = mask(width(widths, FIRST));
+    this.firstSubMask = mask(width(widths, FIRST_SUB));
+    this.firstBytesMask = mask(width(widths, FIRST_BYTES));
   }
 
   private static int width(long widths, int field) {
@@ -118,10 +134,16 @@ final class RowLayout {
             | widthOf(OLDER, entry.last())
             | widthOf(LEASE, entry.lease())
             | widthOf(BYTES, entry.valueBytes());
-    return entry.last() == 1
-        ? widths | widthOf(BEFORE, entry.before()) | widthOf(BEFORE_SUB, entry.subAt(0))
-            | widthOf(BEFORE_BYTES, entry.valueBytesAt(0))
-        : widths;
+    if (entry.last() == 0 || entry.hasOwnLog()) {
+      return widths;
+    }
+    int before = entry.last() - 1;
+    widths |= widthOf(BEFORE, entry.distanceAt(before)) | widthOf(BEFORE_SUB, entry.subAt(before))
+        | widthOf(BEFORE_BYTES, entry.valueBytesAt(before));
+    return before == 0
+        ? widths
+        : widths | widthOf(FIRST, entry.distanceAt(0)) | widthOf(FIRST_SUB, entry.subAt(0))
+            | widthOf(FIRST_BYTES, entry.valueBytesAt(0));
   }
 
   /// Widths enough for both.
@@ -146,13 +168,21 @@ final class RowLayout {
         && (entry.last() & ~olderMask) == 0
         && (entry.lease() & ~leaseMask) == 0
         && (entry.valueBytes() & ~bytesMask) == 0
-        && (entry.last() != 1 || fitsOlder(entry));
+        && (entry.last() == 0 || entry.hasOwnLog() || fitsOlder(entry));
   }
 
   private boolean fitsOlder(KeyEntry entry) {
-    return (entry.before() & ~beforeMask) == 0
-        && (entry.subAt(0) & ~beforeSubMask) == 0
-        && (entry.valueBytesAt(0) & ~beforeBytesMask) == 0;
+    int before = entry.last() - 1;
+    return (entry.distanceAt(before) & ~beforeMask) == 0
+        && (entry.subAt(before) & ~beforeSubMask) == 0
+        && (entry.valueBytesAt(before) & ~beforeBytesMask) == 0
+        && (before == 0 || fitsFirst(entry));
+  }
+
+  private boolean fitsFirst(KeyEntry entry) {
+    return (entry.distanceAt(0) & ~firstMask) == 0
+        && (entry.subAt(0) & ~firstSubMask) == 0
+        && (entry.valueBytesAt(0) & ~firstBytesMask) == 0;
   }
 
   boolean fitsEnd(long end) {
@@ -187,23 +217,36 @@ final class RowLayout {
     return (int) ((long) LONG.get(rows, row * stride + leaseAt) & leaseMask);
   }
 
-  /// Of a row with one older revision.
-  long before(byte[] rows, int row) {
-    return (long) LONG.get(rows, row * stride + beforeAt) & beforeMask;
-  }
-
-  /// Of a row with one older revision.
-  int beforeSub(byte[] rows, int row) {
-    return (int) ((long) LONG.get(rows, row * stride + beforeSubAt) & beforeSubMask);
-  }
-
   int valueBytes(byte[] rows, int row) {
     return (int) ((long) LONG.get(rows, row * stride + bytesAt) & bytesMask);
   }
 
-  /// Of a row with one older revision.
-  int beforeBytes(byte[] rows, int row) {
-    return (int) ((long) LONG.get(rows, row * stride + beforeBytesAt) & beforeBytesMask);
+  /// The one or two older revisions of a row that has no log of its own.
+  ///
+  /// @param created the newest revision's
+  /// @param version the newest revision's, never negative
+  RevisionLog olderRevisions(byte[] rows, int row, long created, long version) {
+    int at = row * stride;
+    int count = older(rows, row);
+    long main = main(rows, row);
+    long before = read(rows, at + beforeAt, beforeMask);
+    long first = count == 1 ? before : read(rows, at + firstAt, firstMask);
+    // the create revision of a deleted key is never read
+    RevisionArray log =
+        (first & 1) != 0 ? new RevisionArray(0, 1, count) : new RevisionArray(created, version - count, count);
+    if (count == 2) {
+      log.set(
+          0, main - (first >>> 1), (int) read(rows, at + firstSubAt, firstSubMask), (first & 1) != 0,
+          (int) read(rows, at + firstBytesAt, firstBytesMask));
+    }
+    log.set(
+        count - 1, main - (before >>> 1), (int) read(rows, at + beforeSubAt, beforeSubMask), (before & 1) != 0,
+        (int) read(rows, at + beforeBytesAt, beforeBytesMask));
+    return log;
+  }
+
+  private static long read(byte[] rows, int at, long mask) {
+    return (long) LONG.get(rows, at) & mask;
   }
 
   void end(byte[] rows, int row, int end) {
@@ -220,10 +263,17 @@ final class RowLayout {
     write(rows, at + olderAt, olderMask, entry.last());
     write(rows, at + leaseAt, leaseMask, entry.lease());
     write(rows, at + bytesAt, bytesMask, entry.valueBytes());
-    if (entry.last() == 1) {
-      write(rows, at + beforeAt, beforeMask, entry.before());
-      write(rows, at + beforeSubAt, beforeSubMask, entry.subAt(0));
-      write(rows, at + beforeBytesAt, beforeBytesMask, entry.valueBytesAt(0));
+    if (entry.last() == 0 || entry.hasOwnLog()) {
+      return;
+    }
+    int before = entry.last() - 1;
+    write(rows, at + beforeAt, beforeMask, entry.distanceAt(before));
+    write(rows, at + beforeSubAt, beforeSubMask, entry.subAt(before));
+    write(rows, at + beforeBytesAt, beforeBytesMask, entry.valueBytesAt(before));
+    if (before > 0) {
+      write(rows, at + firstAt, firstMask, entry.distanceAt(0));
+      write(rows, at + firstSubAt, firstSubMask, entry.subAt(0));
+      write(rows, at + firstBytesAt, firstBytesMask, entry.valueBytesAt(0));
     }
   }
 

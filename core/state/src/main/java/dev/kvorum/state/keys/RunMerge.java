@@ -1,9 +1,7 @@
 package dev.kvorum.state.keys;
 
-import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Invariant;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,17 +16,9 @@ final class RunMerge implements KeyIndexLoader.Source {
   private byte[] key = new byte[0];
   private @Nullable KeyEntry entry;
 
-  /// @param saved the revisions before those of the runs; null for none
   /// @param runs in order of revision, at most 31
-  RunMerge(KeyIndexLoader.@Nullable Source saved, List<RevisionRun> runs) throws IOException {
-    List<KeyIndexLoader.Source> all = new ArrayList<>();
-    if (saved != null) {
-      all.add(saved);
-    }
-    for (RevisionRun run : runs) {
-      all.add(run.index().peek().walk(KeyRange.from(Bytes.EMPTY)));
-    }
-    walks = all.toArray(new KeyIndexLoader.Source[0]);
+  RunMerge(List<KeyIndexLoader.Source> runs) throws IOException {
+    walks = runs.toArray(new KeyIndexLoader.Source[0]);
     heads = new byte[walks.length][];
     for (int i = 0; i < walks.length; i++) {
       advance(i);

@@ -15,7 +15,6 @@ import dev.kvorum.state.keys.KvTxn;
 import dev.kvorum.state.keys.LeaseBinding;
 import dev.kvorum.state.keys.LeaseKeys;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -76,11 +75,7 @@ public final class Leases implements LeaseBinding, PermissionCheck.Attached {
   ///     members, and applies to stored leases too
   public static Leases load(Backend backend, long ttlMinSeconds) throws IOException {
     Leases leases = new Leases(ttlMinSeconds);
-    List<Bytes> records = new ArrayList<>();
-    backend.forEach(BucketName.LEASE, (ignored, value) -> records.add(value));
-    for (Bytes record : records) {
-      leases.restore(record);
-    }
+    backend.forEach(BucketName.LEASE, (ignored, record) -> leases.restore(record));
     return leases;
   }
 
@@ -195,6 +190,7 @@ public final class Leases implements LeaseBinding, PermissionCheck.Attached {
   }
 
   /// What leases, and what is known of their keys, take on the heap.
+  @Override
   public long heapBytes() {
     return leases.size() * LEASE_BYTES + keys.heapBytes();
   }
@@ -284,20 +280,12 @@ public final class Leases implements LeaseBinding, PermissionCheck.Attached {
   /// Counts the stored leases without keeping them, and checks that a member could load each.
   public static long count(Backend backend) throws IOException {
     AtomicLong count = new AtomicLong();
-    try {
-      backend.forEach(
-          BucketName.LEASE,
-          (id, record) -> {
-            try {
-              decode(record);
-            } catch (UnappliableException e) {
-              throw new UncheckedIOException(e);
-            }
-            count.incrementAndGet();
-          });
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
-    }
+    backend.forEach(
+        BucketName.LEASE,
+        (id, record) -> {
+          decode(record);
+          count.incrementAndGet();
+        });
     return count.get();
   }
 

@@ -96,7 +96,7 @@ class DefragmentationTest {
   }
 
   private void deleteMost() throws IOException {
-    RevisionSweep sweep = new RevisionSweep(-1, main);
+    RevisionSweep sweep = new RevisionSweep(new RevisionMarks(-1, 1), main, true);
     while (!sweep.isFinished()) {
       BackendCommit commit = backend.compact(sweep, (_, _, revision, _) -> revision % 100 == 0, 100);
       assertThat(commit).isNotNull();
@@ -133,7 +133,7 @@ class DefragmentationTest {
   @CsvSource({"100000, true", "524288, true", "524288, false", "1500000, true", "1500000, false"})
   void largeValuesLeaveFewFreePagesInTheNewFile(int valueBytes, boolean hasSmallValues) throws IOException {
     if (!hasSmallValues) {
-      RevisionSweep sweep = new RevisionSweep(-1, main);
+      RevisionSweep sweep = new RevisionSweep(new RevisionMarks(-1, 1), main, true);
       backend.committed(Objects.requireNonNull(backend.compact(sweep, (_, _, _, _) -> false, 2000)));
     }
     for (int i = 0; i < 6_000_000 / valueBytes; i++) {
@@ -256,7 +256,8 @@ class DefragmentationTest {
   void aStepOfACompactionThatDeletesNothingWritesNothing() throws IOException {
     byte[] before = Files.readAllBytes(file);
 
-    BackendCommit commit = backend.compact(new RevisionSweep(-1, main), (_, _, _, _) -> true, 10);
+    BackendCommit commit =
+        backend.compact(new RevisionSweep(new RevisionMarks(-1, 1), main, true), (_, _, _, _) -> true, 10);
 
     assertThat(commit).isNotNull();
     backend.committed(commit);
@@ -265,7 +266,7 @@ class DefragmentationTest {
 
   @Test
   void compactionWaitsUntilTheCopyIsDone() throws IOException {
-    RevisionSweep sweep = new RevisionSweep(-1, main);
+    RevisionSweep sweep = new RevisionSweep(new RevisionMarks(-1, 1), main, true);
     Defragmentation copying = backend.beginDefragmentation();
     copying.step(10, 1 << 20);
     assertThat(backend.compact(sweep, (_, _, _, _) -> true, 10)).isNull();

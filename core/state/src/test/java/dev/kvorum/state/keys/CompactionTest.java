@@ -124,7 +124,7 @@ class CompactionTest {
     assertThat(rig.store.compactRevision()).isEqualTo(5);
     rig.finishCompactions();
     assertThat(rowsInFile()).containsExactly("5.0t b");
-    assertThat(rig.store.compactionHashes()).isEmpty();
+    assertThat(rig.store.hashedCompactions()).isEmpty();
     rig.crashAndReopen();
     assertThat(rig.store.currentRevision()).isEqualTo(5);
     assertThat(rig.store.compaction()).isNull();

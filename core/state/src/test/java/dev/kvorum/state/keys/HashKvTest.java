@@ -64,9 +64,8 @@ class HashKvTest {
     compact(34);
     assertHash(34, 3995110675L, 32);
     assertHash(35, 3269966292L, 34);
-    assertThat(rig.store.compactionHashes())
-        .containsExactly(
-            new KvHash((int) 2553195267L, -1, 32), new KvHash((int) 3995110675L, 32, 34));
+    assertHash(32, 2553195267L, -1);
+    assertThat(rig.store.hashedCompactions()).containsExactly(32L, 34L);
   }
 
   @Test
@@ -161,12 +160,13 @@ class HashKvTest {
   }
 
   @Test
-  void aCompactionThatOvertakesAnotherLeavesNoHash() throws IOException {
+  void compactionsInQuickSuccessionHaveTheHashesOfSlowOnes() throws IOException {
     writeWhatEtcdWasGiven();
-    rig.store.compact(10);
-    rig.store.compact(20);
+    rig.store.compact(32);
+    rig.store.compact(34);
     rig.finishCompactions();
-    assertThat(rig.store.compactionHashes()).extracting(KvHash::revision).containsExactly(10L);
+    assertHash(32, 2553195267L, -1);
+    assertHash(34, 3995110675L, 32);
   }
 
   @Test
@@ -175,8 +175,6 @@ class HashKvTest {
     for (int rev = 2; rev <= 15; rev++) {
       compact(rev);
     }
-    assertThat(rig.store.compactionHashes())
-        .extracting(KvHash::revision)
-        .containsExactly(6L, 7L, 8L, 9L, 10L, 11L, 12L, 13L, 14L, 15L);
+    assertThat(rig.store.hashedCompactions()).containsExactly(6L, 7L, 8L, 9L, 10L, 11L, 12L, 13L, 14L, 15L);
   }
 }

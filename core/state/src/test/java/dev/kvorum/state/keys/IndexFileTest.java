@@ -326,7 +326,7 @@ class IndexFileTest {
     NotedLeases loadedLeases = new NotedLeases();
     try (Backend backend = Backend.open(Disks.ofThisMachine(), db(), StoreRig.UNSYNCED);
         KvStore scanned = KvStore.open(backend, scannedLeases, 1, nobody -> {});
-        KvStore loaded = KvStore.open(backend, loadedLeases, 1, nobody -> {}, file)) {
+        KvStore loaded = KvStore.open(backend, loadedLeases, 1, nobody -> {}, file, Long.MAX_VALUE)) {
       loaded.checkInvariants();
       assertThat(describe(loaded)).isEqualTo(describe(scanned));
       assertThat(loadedLeases.leaseOf).isEqualTo(scannedLeases.leaseOf);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
+import dev.kvorum.state.backend.RevisionMarks;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +77,7 @@ class KeyIndexTest {
 
   private static void compact(KeyIndex index, long rev) {
     for (byte[] next = new byte[0]; next != null; ) {
-      next = index.compactLeaf(next, rev);
+      next = index.compactLeaf(next, rev, new RevisionMarks(-1, 1));
     }
     index.checkInvariants();
   }
@@ -115,7 +116,7 @@ class KeyIndexTest {
       for (int i = 0; i < keys; i++) {
         grown.put(key(random, keys, 1 + random.nextInt(6)).array(), i + 2, 0, 0, 256);
       }
-      KeyIndex loaded = KeyIndex.of(grown.view().walk(KeyRange.from(Bytes.EMPTY)));
+      KeyIndex loaded = KeyIndex.of(grown.view().walk(KeyRange.from(Bytes.EMPTY)), new IndexLimit(Long.MAX_VALUE));
       loaded.checkInvariants();
       assertThat(loaded.keyCount()).as("seed " + seed).isEqualTo(grown.keyCount());
       IndexView.Walk walk = loaded.view().walk(KeyRange.from(Bytes.EMPTY));
@@ -147,7 +148,7 @@ class KeyIndexTest {
     for (int i = 0; i < keys; i++) {
       index.put(Bytes.utf8(name.apply(i)).array(), i + 2, 0, 0, 256);
     }
-    return index.heapBytes() / keys;
+    return index.treeBytes() / keys;
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.kvorum.state.StateOptions;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BackendCommit;
 import dev.kvorum.state.backend.Defragmentation;
+import dev.kvorum.state.backend.RevisionMarks;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -104,13 +105,13 @@ public final class KvBenchmark {
     String how = ordered ? "in order" : "out of order";
     KeyIndex index = new KeyIndex();
     index(index, "index, created " + how, i -> ordered ? i : Math.floorMod(i * 7_368_787L, keys), 2, 64);
-    memory("of the index, created " + how, index.heapBytes());
+    memory("of the index, created " + how, index.treeBytes());
     index(index, "index, put again", i -> Math.floorMod(i * 104_729L, keys), keys + 2L, 64);
-    memory("of the index, put again", index.heapBytes());
+    memory("of the index, put again", index.treeBytes());
     for (byte[] next = new byte[0]; next != null; ) {
-      next = index.compactLeaf(next, 2L * keys + 2);
+      next = index.compactLeaf(next, 2L * keys + 2, new RevisionMarks(-1, 1));
     }
-    memory("of the index, compacted", index.heapBytes());
+    memory("of the index, compacted", index.treeBytes());
     index(index, "index, put again, each shown", i -> Math.floorMod(i * 15_485_863L, keys), 3L * keys, 1);
     sink += index.view().countLatest(KeyRange.all());
   }

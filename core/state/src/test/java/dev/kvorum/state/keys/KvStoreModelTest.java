@@ -301,7 +301,7 @@ class KvStoreModelTest {
   private void checkHash() throws IOException {
     try (KvView view = rig.store.view()) {
       long rev = revision();
-      if (rig.store.compactionHashes().stream().anyMatch(known -> known.revision() == rev)) {
+      if (rig.store.hashedCompactions().contains(rev)) {
         return; // is remembered, though history may have gone on being compacted
       }
       if (rev > 0 && rev < model.compacted) {

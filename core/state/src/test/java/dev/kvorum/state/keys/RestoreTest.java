@@ -9,6 +9,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disks;
 import dev.kvorum.env.ThreadLoops;
+import dev.kvorum.state.TooManyKeysException;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.RevisionKey;
 import dev.kvorum.testing.SeededTest;
@@ -44,14 +45,48 @@ class RestoreTest {
     }
     try (Backend backend = Backend.open(Disks.ofThisMachine(), file, StoreRig.UNSYNCED)) {
       assertThat(Dividers.of(backend.read().keys(), 8)).hasSize(7);
-      Restore.Result alone = Restore.from(backend, new NotedLeases(), nobody -> {}, null);
-      Restore.Result together = Restore.from(backend, new NotedLeases(), new ThreadLoops(4).workers(), null);
+      Restore.Result alone = Restore.from(backend, new NotedLeases(), nobody -> {}, null, Long.MAX_VALUE);
+      Restore.Result together =
+          Restore.from(backend, new NotedLeases(), new ThreadLoops(4).workers(), null, Long.MAX_VALUE);
       assertThat(described(alone.index())).isEqualTo(written);
       assertThat(described(together.index())).isEqualTo(written);
       checkLeases(alone.index(), backend);
       checkLeases(together.index(), backend);
       assertThat(together.lastRevision()).isEqualTo(alone.lastRevision());
       together.index().checkInvariants();
+    }
+  }
+
+  @SeededTest
+  void littleMemoryGivesTheSameIndexOrSaysWhatIsNeeded() throws IOException {
+    try (StoreRig rig = new StoreRig(directory.resolve("db"))) {
+      write(rig);
+      long needed = rig.store.heapBytes();
+
+      KeyIndex index = Restore.from(rig.backend, new NotedLeases(), nobody -> {}, null, needed * 11 / 10).index();
+
+      assertThat(described(index)).isEqualTo(described(rig.store));
+      checkLeases(index, rig.backend);
+      index.checkInvariants();
+      assertThatThrownBy(() -> Restore.from(rig.backend, new NotedLeases(), nobody -> {}, null, needed / 2))
+          .isInstanceOfSatisfying(
+              TooManyKeysException.class, e -> assertThat(e.neededBytes()).isBetween(needed * 3 / 4, needed * 2));
+    }
+  }
+
+  @SeededTest
+  void keysWithALongCommonPrefixTakeNoMoreMemoryAfterAStart() throws IOException {
+    try (StoreRig rig = new StoreRig(directory.resolve("db"))) {
+      for (int i = 0; i < KEYS; i++) {
+        rig.put("p".repeat(1_500) + random.nextLong(), "");
+      }
+      rig.commit();
+      long serving = rig.store.heapBytes();
+
+      rig.crashAndReopen();
+
+      assertThat(rig.store.heapBytes()).isLessThanOrEqualTo(serving);
+      rig.store.checkInvariants();
     }
   }
 
@@ -63,12 +98,12 @@ class RestoreTest {
       write(rig);
     }
     try (Backend backend = Backend.open(Disks.ofThisMachine(), file, StoreRig.UNSYNCED)) {
-      RevisionRun first = new RevisionRun(backend, LeaseBinding.NONE, new byte[0], RevisionKey.encode(100, 0), false);
+      RevisionRun first = new RevisionRun(backend, LeaseBinding.NONE, new byte[0], RevisionKey.encode(100, 0));
       RevisionRun second =
-          new RevisionRun(backend, LeaseBinding.NONE, RevisionKey.encode(100, 0), RevisionKey.encode(200, 0), false);
-      RevisionRun late = new RevisionRun(backend, LeaseBinding.NONE, RevisionKey.encode(102, 0), null, false);
+          new RevisionRun(backend, LeaseBinding.NONE, RevisionKey.encode(100, 0), RevisionKey.encode(200, 0));
+      RevisionRun late = new RevisionRun(backend, LeaseBinding.NONE, RevisionKey.encode(102, 0), null);
       for (RevisionRun run : List.of(first, second, late)) {
-        run.read();
+        run.readInto(new KeyIndex(), Long.MAX_VALUE);
       }
       assertThatCode(() -> first.requireFollowedBy(second)).doesNotThrowAnyException();
       assertThatThrownBy(() -> first.requireFollowedBy(late))

@@ -424,7 +424,7 @@ final class FlagTable {
     add("compact-hash-check-time", DURATION, "1m0s",
         "Time between the comparisons of the feature gate CompactHashCheck.");
     add("compaction-batch-limit", INT, "0", "Revisions examined in one step of a compaction.").shown("10000");
-    add("compaction-sleep-interval", DURATION, "0s", "Pause between steps of a compaction.").shown("10ms");
+    add("compaction-sleep-interval", DURATION, "0s", "Least pause between steps of a compaction.");
     add("watch-progress-notify-interval", DURATION, "0s",
         "Time between progress notifications on an idle watch; at least 100ms.")
         .shown("10m");

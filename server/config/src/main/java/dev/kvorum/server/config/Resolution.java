@@ -269,7 +269,7 @@ final class Resolution {
         retention(byRevision),
         values.bool("compact-at-quota"),
         orElse("compaction-batch-limit", 10_000),
-        orElse("compaction-sleep-interval", 10_000_000L));
+        orElse("compaction-sleep-interval", 0L));
   }
 
   /// A bare number counts revisions or hours; else it is a duration, which in revision mode etcd takes for so many
