@@ -39,6 +39,11 @@ public final class StorageView {
     return replica.jobs.memory().isCrowded();
   }
 
+  /// How much of their memory the keys and leases take.
+  public int keyMemoryPercent() {
+    return replica.jobs.memory().keyPercent();
+  }
+
   /// The memory that the keys and leases take.
   public long keyBytes() {
     return replica.jobs.memory().keyBytes();

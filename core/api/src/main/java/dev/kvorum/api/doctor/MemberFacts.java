@@ -95,12 +95,14 @@ public record MemberFacts(
 
   /// @param memoryRefusals because the budget for requests was full, in the last [#REFUSAL_SECONDS]
   /// @param areKeysAtLimit whether the member refuses writes, because keys and leases fill their memory
+  /// @param keyMemoryPercent how much of that memory they take; 0 if the member does not say
   /// @param isDiskFull whether the file system of the database or of the WAL has less than [#FREE_BYTES_MIN]
   /// @param requestsPerSecondWithoutC2 in the last [#LOAD_SECONDS]. 0 unless the member lacks the JIT compiler C2, and
   ///     has the processors and the memory for it
   public record Shortages(
-      long memoryRefusals, boolean areKeysAtLimit, boolean isDiskFull, long requestsPerSecondWithoutC2) {
-    public static final Shortages NONE = new Shortages(0, false, false, 0);
+      long memoryRefusals, boolean areKeysAtLimit, int keyMemoryPercent, boolean isDiskFull,
+      long requestsPerSecondWithoutC2) {
+    public static final Shortages NONE = new Shortages(0, false, 0, false, 0);
     public static final int REFUSAL_SECONDS = 300;
     public static final int LOAD_SECONDS = 60;
     /// Two segments of the WAL.

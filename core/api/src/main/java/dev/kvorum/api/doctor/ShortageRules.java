@@ -8,6 +8,8 @@ final class ShortageRules {
   /// At this rate, a member that has only C1 takes about a third of a processor.
   private static final long BUSY_REQUESTS_PER_SECOND = 10_000;
 
+  private static final int KEYS_NEAR_LIMIT_PERCENT = 80;
+
   private ShortageRules() {}
 
   static void check(ClusterFacts cluster, List<Finding> findings) {
@@ -20,6 +22,8 @@ final class ShortageRules {
         findings.add(keysAtLimit(cluster, member));
       } else if (shortages.memoryRefusals() > 0) {
         findings.add(refusals(member, shortages.memoryRefusals()));
+      } else if (shortages.keyMemoryPercent() >= KEYS_NEAR_LIMIT_PERCENT) {
+        findings.add(keysNearLimit(cluster, member, shortages.keyMemoryPercent()));
       }
       if (shortages.requestsPerSecondWithoutC2() >= BUSY_REQUESTS_PER_SECOND) {
         findings.add(busyWithoutC2(member, shortages.requestsPerSecondWithoutC2()));
@@ -42,6 +46,15 @@ final class ShortageRules {
         Problem.LOW_MEMORY, true, member.id(),
         "Keys and leases fill their memory in member " + member.label() + ". Puts fail with \"too many requests\".",
         "Raise the memory limit and restart the member, or delete keys and compact. The command shows the prefixes.",
+        cluster.etcdctl("du"));
+  }
+
+  private static Finding keysNearLimit(ClusterFacts cluster, ExaminedMember member, int percent) {
+    return new Finding(
+        Problem.LOW_MEMORY, false, member.id(),
+        "Keys, their history and leases take " + percent + "% of their memory in member " + member.label()
+            + ". At 100%, puts fail.",
+        "Compact, or raise the memory limit and restart the member. The command shows the prefixes.",
         cluster.etcdctl("du"));
   }
 

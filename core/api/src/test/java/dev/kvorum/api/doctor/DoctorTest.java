@@ -628,15 +628,22 @@ class DoctorTest {
 
   @Test
   void lowMemoryIsCriticalWhenItStopsAllPuts() {
-    leader.shortages = new Shortages(1, false, true, 0);
-    follower.shortages = new Shortages(1, true, false, 0);
+    leader.shortages = new Shortages(1, false, 0, true, 0);
+    follower.shortages = new Shortages(1, true, 100, false, 0);
     assertFound("low-memory!", "disk-full", "low-memory");
   }
 
   @Test
+  void keysThatNearTheirLimitAreAWarning() {
+    leader.shortages = new Shortages(0, false, 80, false, 0);
+    follower.shortages = new Shortages(0, false, 79, false, 0);
+    assertFound("low-memory");
+  }
+
+  @Test
   void aBusyMemberIsToldOfTheOptimizingCompiler() {
-    leader.shortages = new Shortages(0, false, false, 10_000);
-    follower.shortages = new Shortages(0, false, false, 9_999);
+    leader.shortages = new Shortages(0, false, 0, false, 10_000);
+    follower.shortages = new Shortages(0, false, 0, false, 9_999);
     assertFound("busy-without-c2");
     assertThat(findings().get(0).advice()).contains("KVORUM_COMPILER=c2");
   }

@@ -163,7 +163,7 @@ record ClusterReport(MemberView local, FactsSurvey.Result survey, boolean isRoot
         told.getIsDamaged(),
         new MemberFacts.Events(told.getLeaderChanges(), told.getHasMismatch()),
         new MemberFacts.Shortages(
-            told.getMemoryRefusals(), told.getAreKeysAtLimit(), told.getIsDiskFull(),
+            told.getMemoryRefusals(), told.getAreKeysAtLimit(), told.getKeyMemoryPercent(), told.getIsDiskFull(),
             told.getRequestsPerSecondWithoutC2()),
         quotas.factsOf(told),
         new DelayFacts(told.getDelaysList().stream().map(this::decode).toList(), told.getHasLackedLeader()),

@@ -167,6 +167,7 @@ final class LocalFacts {
     facts
         .setMemoryRefusals(Math.max(0, now.memoryRefusals() - from.memoryRefusals()))
         .setAreKeysAtLimit(local.storage().areKeysAtLimit())
+        .setKeyMemoryPercent(local.storage().keyMemoryPercent())
         .setIsDiskFull(sampler.freeDiskBytes() < MemberFacts.Shortages.FREE_BYTES_MIN);
     if (program.mayAddC2()) {
       facts.setRequestsPerSecondWithoutC2(now.requestsPerSecond(earlier, MemberFacts.Shortages.LOAD_SECONDS));

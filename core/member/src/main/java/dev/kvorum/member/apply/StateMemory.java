@@ -65,6 +65,11 @@ public final class StateMemory {
     return keyBytes;
   }
 
+  /// The same as a part of their limit.
+  public int keyPercent() {
+    return Math.clamp(100 * keyBytes / Math.max(1, memory.keyBytesMax()), 0, Integer.MAX_VALUE);
+  }
+
   public boolean hasRoomFor(Request request, Supplier<KvView> views) {
     if (crowded && hasManyUsers && addsUsersOrRights(request)) {
       return false;

@@ -15,7 +15,7 @@ public record FeatureGates(Map<String, Boolean> asked, Map<String, Boolean> on) 
   public enum Gate {
     StopGRPCServiceOnDefrag("ALPHA", false, "Without effect: a member serves during defragmentation."),
     InitialCorruptCheck("ALPHA", false, "A starting member exits if its keys differ from those of the others."),
-    CompactHashCheck("ALPHA", false, "The leader compares the hashes that the members' compactions have computed."),
+    CompactHashCheck("ALPHA", false, "The leader compares the hashes of the members' compactions."),
     TxnModeWriteWithSharedBuffer("BETA", true, "Without effect: Kvorum has one implementation of transactions."),
     LeaseCheckpoint("ALPHA", false, "The leader replicates remaining TTLs, so that a new leader does not reset them."),
     LeaseCheckpointPersist("ALPHA", false, "Always store the remaining TTLs in the database. Needs LeaseCheckpoint."),

@@ -55,7 +55,7 @@ class ArgumentsTest {
     assertThat(config.backend().batchIntervalNanos()).isEqualTo(100_000_000L);
     assertThat(config.backend().batchLimit()).isEqualTo(10_000);
     assertThat(config.compaction().batchLimit()).isEqualTo(10_000);
-    assertThat(config.compaction().sleepNanos()).isEqualTo(10_000_000L);
+    assertThat(config.compaction().sleepNanos()).isZero();
     assertThat(config.limits().watchProgressNotifyNanos()).isEqualTo(600_000_000_000L);
     assertThat(config.limits().maxConcurrentStreams()).isEqualTo(4294967295L);
     assertThat(GoUrl.texts(config.listeners().client())).containsExactly("http://localhost:2379");
