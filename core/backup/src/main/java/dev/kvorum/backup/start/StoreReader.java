@@ -155,7 +155,7 @@ public record StoreReader(Disk disk, MemberConfig config, BackupTarget target, E
           @Override
           public void keysTake(long bytes) throws IOException {
             if (bytes > keyBytesMax) {
-              throw new TooManyKeysException(keyBytesMax);
+              throw new TooManyKeysException(keyBytesMax, bytes);
             }
           }
         };
