@@ -108,7 +108,7 @@ func (s *store) member(name string) *harness.Member {
 	m.Env = limited(s.memory)
 	m.Flags = []string{
 		"--name=" + name, "--initial-advertise-peer-urls=" + peerURL(m), "--max-txn-ops=30000",
-		"--quota-backend-bytes=8589934592", "--snapshot-catchup-entries=10",
+		"--quota-backend-bytes=8589934592", "--snapshot-count=100", "--snapshot-catchup-entries=10",
 	}
 	return m
 }
@@ -175,6 +175,7 @@ func (s *store) addLearner() *harness.Member {
 func (s *store) replaceTheDataOf(learner *harness.Member) {
 	s.Helper()
 	learner.Kill()
+	s.killAndStart() // a leader keeps the log for a member to which it has sent a snapshot
 	s.startWithSnapshot(learner)
 }
 
@@ -184,7 +185,7 @@ func (s *store) startWithSnapshot(learner *harness.Member) {
 		harness.Must(s.T, errorOf(s.client.Delete(s.ctx, "absent")))
 	}
 	learner.Start(s.T)
-	harness.Must(s.T, learner.Process().AwaitLog("applying snapshot", patience))
+	harness.Must(s.T, learner.Process().AwaitLog("applying snapshot", 20*time.Second))
 	s.awaitSameData(learner)
 }
 

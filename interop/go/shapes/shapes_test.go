@@ -30,9 +30,9 @@ var shapes = []shape{
 	}},
 	{"few hot keys", true, 2, puts(batch, func(_, i int) string { return fmt.Sprint(prefix, i) })},
 	{"many keys", true, 2, puts(batch, scattered)},
-	{"keys that are put twice", true, 2, puts(batch, func(n, i int) string { return ordered(n/2, i) })},
+	{"keys that are put twice", false, 2, puts(batch, func(n, i int) string { return ordered(n/2, i) })},
 	{"keys that are put four times", false, 2, puts(batch, func(n, i int) string { return ordered(n/4, i) })},
-	{"long keys", true, 2, puts(50, func(n, i int) string { return scattered(n, i) + strings.Repeat("k", 3_000) })},
+	{"long keys", false, 2, puts(50, func(n, i int) string { return scattered(n, i) + strings.Repeat("k", 3_000) })},
 	{"long common prefixes", true, 2, puts(100, func(n, i int) string {
 		return prefix + strings.Repeat("k", 1_500) + scattered(n, i) + strings.Repeat("s", 100)
 	})},
@@ -47,11 +47,11 @@ var shapes = []shape{
 		_, err := c.Delete(ctx, ordered(n, 0), clientv3.WithRange(ordered(n, batch)))
 		return err
 	}},
-	{"many leases", true, 200, func(ctx context.Context, c *clientv3.Client, _ int) error {
+	{"many leases", false, 200, func(ctx context.Context, c *clientv3.Client, _ int) error {
 		_, err := c.Grant(ctx, longTTL)
 		return err
 	}},
-	{"many keys on one lease", true, 2, puts(batch, scattered, clientv3.WithLease(oneLease))},
+	{"many keys on one lease", false, 2, puts(batch, scattered, clientv3.WithLease(oneLease))},
 	{"many users and roles", true, 2, func(ctx context.Context, c *clientv3.Client, n int) error {
 		name := fmt.Sprint(n, strings.Repeat("n", 4_000))
 		if _, err := c.RoleAdd(ctx, name); err != nil {

@@ -58,6 +58,7 @@ public final class StateMachine implements AutoCloseable {
       Applier applier) {
     void close() throws IOException {
       keys.close();
+      leases.close();
       backend.close();
     }
   }

@@ -127,7 +127,7 @@ final class IndexFileJob {
 
   /// On the backend loop. Each step is followed by a rest of the same length.
   private void step(Saved store, IndexFileWriter writer, long changeCount, long begunNanos) {
-    if (!backendLoop.isWriting(store.backend)) {
+    if (!backendLoop.isWriting(store.backend) || writer.hasEnded()) {
       abandon();
       pause(0);
       return;

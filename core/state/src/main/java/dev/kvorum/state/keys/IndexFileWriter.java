@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 /// The apply loop creates it without I/O ([KvStore#saveIndex]). From then on one other loop owns it.
 public final class IndexFileWriter implements AutoCloseable {
   private final IndexFile target;
-  private final IndexView.Walk walk;
-  private final IntToLongFunction leaseIds;
   private final long revision;
   private final long compactRevision;
   private final CRC32C checksum = new CRC32C();
   private final byte[] block = new byte[IndexFile.BLOCK_BYTES + Integer.BYTES];
+  /// Null once it is cancelled or closed, or the file is whole.
+  private volatile @Nullable Source source;
   private @Nullable DiskFile file;
   private byte[] previousKey = new byte[0];
   private int filled;
@@ -28,25 +28,40 @@ public final class IndexFileWriter implements AutoCloseable {
   private long bodyBytes;
   private long keyCount;
 
+  private record Source(IndexView.Walk walk, IntToLongFunction leaseIds) {}
+
   IndexFileWriter(IndexFile target, IndexView index, IntToLongFunction leaseIds, long revision, long compactRevision) {
     this.target = target;
-    this.walk = index.walk(KeyRange.from(Bytes.EMPTY));
-    this.leaseIds = leaseIds;
+    this.source = new Source(index.walk(KeyRange.from(Bytes.EMPTY)), leaseIds);
     this.revision = revision;
     this.compactRevision = compactRevision;
+  }
+
+  /// Lets go of the view. Any thread.
+  void cancel() {
+    source = null;
+  }
+
+  /// Whether the only call left is [#close].
+  public boolean hasEnded() {
+    return source == null;
   }
 
   /// Writes about `bytes` more. After a failure the only call left is [#close]; the previous file is unchanged.
   ///
   /// @param sync whether to sync what was written, so that a sync of the WAL never waits for more than one step
-  /// @return the header once the file is in place; null while there is more to write
+  /// @return the header once the file is in place; null while there is more to write, and after a cancellation
   public IndexFile.@Nullable Header step(long bytes, boolean sync) throws IOException {
+    Source from = source;
+    if (from == null) {
+      return null;
+    }
     long end = bodyBytes + filled + bytes;
     boolean more = true;
     while (more && bodyBytes + filled < end) {
-      more = walk.next();
+      more = from.walk().next();
       if (more) {
-        writeKey(walk.key(), walk.entry());
+        writeKey(from.walk().key(), from.walk().entry(), from.leaseIds());
       }
     }
     IndexFile.Header header = more ? null : writeHeader();
@@ -54,6 +69,7 @@ public final class IndexFileWriter implements AutoCloseable {
       file().sync();
     }
     if (header != null) {
+      source = null;
       file().close();
       file = null;
       target.disk().rename(target.temporary(), target.path());
@@ -71,7 +87,7 @@ public final class IndexFileWriter implements AutoCloseable {
     return header;
   }
 
-  private void writeKey(byte[] key, KeyEntry entry) throws IOException {
+  private void writeKey(byte[] key, KeyEntry entry, IntToLongFunction leaseIds) throws IOException {
     int shared = Math.max(0, Arrays.mismatch(previousKey, key));
     writeNumber(shared);
     writeNumber((long) key.length - shared);
@@ -129,6 +145,7 @@ public final class IndexFileWriter implements AutoCloseable {
   /// Removes the temporary file, if there is one.
   @Override
   public void close() throws IOException {
+    source = null;
     if (file != null) {
       file.close();
       file = null;

@@ -52,11 +52,15 @@ public final class KeyIndex implements RevisionRun.Target {
   /// Gives away all keys, and is empty from then on.
   KeyIndexLoader.Source drain() {
     LeafDrain drain = new LeafDrain(root);
+    clear();
+    return drain;
+  }
+
+  void clear() {
     root = null;
     view = null;
     keyCount = 0;
     leafBytes = 0;
-    return drain;
   }
 
   /// The tree as it is now, unchanging.

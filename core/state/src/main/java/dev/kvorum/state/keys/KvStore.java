@@ -46,6 +46,7 @@ public final class KvStore implements AutoCloseable {
   private long compactRevision;
   private long changeCount;
   private @Nullable KvTxn open;
+  private @Nullable IndexFileWriter saving;
   private volatile @Nullable KvView view;
 
   private KvStore(Backend backend, LeaseBinding leases, int changesHeldMax, Restore.Result restored) {
@@ -148,6 +149,7 @@ public final class KvStore implements AutoCloseable {
   /// Publishes the revision before `underway` with the current index, so that the older index nodes can be freed.
   void publishBefore(KvTxn underway) {
     Invariant.check(open == underway, "a transaction that is over shows what was before it");
+    cancelSaving();
     replaceView(state(underway.beginRevision(), index.view(), true));
   }
 
@@ -217,7 +219,7 @@ public final class KvStore implements AutoCloseable {
     return changeCount;
   }
 
-  /// A writer of the index as it is now.
+  /// A writer of the index as it is now. A compaction or a large deletion cancels it.
   ///
   /// @return null during a compaction, when the db has revisions that the index has dropped
   public @Nullable IndexFileWriter saveIndex(IndexFile file) {
@@ -227,7 +229,16 @@ public final class KvStore implements AutoCloseable {
       return null;
     }
     long compacted = next == null ? compactRevision : next.previousRevision();
-    return new IndexFileWriter(file, index.view(), leases.idsBySlot(), currentRevision, compacted);
+    saving = new IndexFileWriter(file, index.view(), leases.idsBySlot(), currentRevision, compacted);
+    return saving;
+  }
+
+  /// A change of many leaves would otherwise keep the index in memory twice.
+  private void cancelSaving() {
+    if (saving != null) {
+      saving.cancel();
+      saving = null;
+    }
   }
 
   /// Installs a commit of the backend loop ([Backend#committed]) and publishes.
@@ -273,7 +284,9 @@ public final class KvStore implements AutoCloseable {
     if (compaction == null || compaction.isIndexDone()) {
       return true;
     }
+    cancelSaving();
     compaction.indexStep(index, leavesMax);
+    publish(); // the view before keeps the replaced leaves in memory
     return compaction.isIndexDone();
   }
 
@@ -304,11 +317,15 @@ public final class KvStore implements AutoCloseable {
     return compactions.stream().anyMatch(compaction -> compaction.revision() == revision);
   }
 
-  /// Stops handing out views. Those held stay readable.
+  /// Stops handing out views. Those held stay readable. It lets go of the keys, because a timer may keep a stopped
+  /// member reachable while the next one loads its own.
   @Override
   public void close() {
     KvView last = view;
     view = null;
+    cancelSaving();
+    index.clear();
+    compactions.clear();
     if (last != null) {
       last.release();
     }

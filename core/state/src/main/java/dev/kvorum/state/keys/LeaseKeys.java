@@ -26,6 +26,10 @@ public final class LeaseKeys {
     tree.remove(KeyRange.single(Bytes.wrap(bySlot(slot, key))));
   }
 
+  public void clear() {
+    tree.clear();
+  }
+
   public boolean contains(int slot, byte[] key) {
     return tree.peek().find(bySlot(slot, key)) != null;
   }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// txns, so their array exists only once one is not.
 final class RevisionArray extends RevisionLog {
   /// A longer log is made of [RevisionChunks].
-  static final int SLOTS_MAX = 512;
+  static final int SLOTS_MAX = 128;
 
   private static final int SLOT_INTS = 3;
 

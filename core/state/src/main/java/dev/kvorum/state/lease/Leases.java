@@ -45,8 +45,8 @@ public final class Leases implements LeaseBinding, PermissionCheck.Attached {
   private static final int ROUGH_KEYS = 16;
 
   private final long ttlMinSeconds;
-  private final LongTable<Lease> leases = new LongTable<>();
-  private final LeasesBySlot bySlot = new LeasesBySlot();
+  private LongTable<Lease> leases = new LongTable<>();
+  private LeasesBySlot bySlot = new LeasesBySlot();
   private final LeaseKeys keys = new LeaseKeys();
   private final BitSet slots = new BitSet();
   /// None below is free.
@@ -77,6 +77,13 @@ public final class Leases implements LeaseBinding, PermissionCheck.Attached {
     Leases leases = new Leases(ttlMinSeconds);
     backend.forEach(BucketName.LEASE, (ignored, record) -> leases.restore(record));
     return leases;
+  }
+
+  /// Lets go of the memory, as [dev.kvorum.state.keys.KvStore#close] does.
+  public void close() {
+    leases = new LongTable<>();
+    bySlot = new LeasesBySlot();
+    keys.clear();
   }
 
   public @Nullable Lease get(long id) {

@@ -28,13 +28,13 @@ class LongHistoryTest {
         long before = entry.logBytes();
         int main = (int) entry.main() + 1;
         entry = entry.put(main, main % 7, 0, main % 1_000);
-        assertThat(entry.logBytes() - before).isLessThan(10_000);
+        assertThat(entry.logBytes() - before).isLessThan(4_000);
       }
       KeyEntry old = entry;
       entry = Objects.requireNonNull(entry.compacted(random.nextLong(entry.mainAt(0), entry.main() + 1)));
       assertHistory(old);
       assertHistory(entry);
-      assertThat(entry.logBytes()).isLessThan(17L * entry.last() + 17_000);
+      assertThat(entry.logBytes()).isLessThan(18L * entry.last() + 5_000);
     }
   }
 
