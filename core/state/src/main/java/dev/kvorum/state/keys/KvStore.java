@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 public final class KvStore implements AutoCloseable {
   private static final long FIRST_REVISION = 1;
 
+  /// Each put can copy a leaf, and the published view keeps the original in memory.
+  private static final int PUTS_PER_VIEW = 4096;
+
   private final Backend backend;
   private final LeaseBinding leases;
   private final KeyIndex index;
@@ -45,6 +48,7 @@ public final class KvStore implements AutoCloseable {
   private long currentRevision;
   private long compactRevision;
   private long changeCount;
+  private int unpublishedPuts;
   private @Nullable KvTxn open;
   private @Nullable IndexFileWriter saving;
   private volatile @Nullable KvView view;
@@ -146,6 +150,12 @@ public final class KvStore implements AutoCloseable {
     replaceView(state(currentRevision, index.view(), false));
   }
 
+  void beforePut(KvTxn underway) {
+    if (++unpublishedPuts > PUTS_PER_VIEW) {
+      publishBefore(underway);
+    }
+  }
+
   /// Publishes the revision before `underway` with the current index, so that the older index nodes can be freed.
   void publishBefore(KvTxn underway) {
     Invariant.check(open == underway, "a transaction that is over shows what was before it");
@@ -154,6 +164,7 @@ public final class KvStore implements AutoCloseable {
   }
 
   private void replaceView(KvState state) {
+    unpublishedPuts = 0;
     KvView old = view;
     view = new KvView(state);
     if (old != null) {
@@ -219,7 +230,7 @@ public final class KvStore implements AutoCloseable {
     return changeCount;
   }
 
-  /// A writer of the index as it is now. A compaction or a large deletion cancels it.
+  /// A writer of the index as it is now. A compaction or a large change cancels it.
   ///
   /// @return null during a compaction, when the db has revisions that the index has dropped
   public @Nullable IndexFileWriter saveIndex(IndexFile file) {

@@ -119,6 +119,7 @@ public final class KvTxn {
     Invariant.check(!ended, "a transaction is used after its end");
     state = null;
     long main = beginRevision + 1;
+    store.beforePut(this);
     int sub = changes++;
     int slot = store.leases().slotOf(lease);
     KeyEntry before = store.index().put(key.array(), main, sub, slot, value.size());
