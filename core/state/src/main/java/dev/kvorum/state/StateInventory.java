@@ -9,6 +9,7 @@ import dev.kvorum.state.auth.AuthStore;
 import dev.kvorum.state.auth.AuthView;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.keys.KeyCensus;
+import dev.kvorum.state.keys.TooManyKeysException;
 import dev.kvorum.state.lease.Leases;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.Membership;

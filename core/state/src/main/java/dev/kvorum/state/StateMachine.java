@@ -12,6 +12,7 @@ import dev.kvorum.state.backend.UnappliableException;
 import dev.kvorum.state.keys.IndexFile;
 import dev.kvorum.state.keys.KvStore;
 import dev.kvorum.state.keys.KvView;
+import dev.kvorum.state.keys.TooManyKeysException;
 import dev.kvorum.state.lease.Lease;
 import dev.kvorum.state.lease.LeaseExpiry;
 import dev.kvorum.state.lease.Leases;

@@ -9,6 +9,7 @@ import dev.kvorum.env.Disk;
 import dev.kvorum.env.Disks;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
+import dev.kvorum.state.keys.TooManyKeysException;
 import dev.kvorum.state.request.Request;
 import java.io.IOException;
 import java.nio.file.Path;

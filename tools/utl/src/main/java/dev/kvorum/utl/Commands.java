@@ -15,7 +15,8 @@ final class Commands {
           "",
           "Removes the history from the database of a stopped member, also if its keys do not fit into the memory",
           DATA_DIR,
-          Flag.number("rev", 0, "the oldest revision to keep, the same for all members; 0 for the newest"));
+          Flag.number("rev", 0, "the oldest revision to keep, the same for all members; 0 for the newest"),
+          Flag.text("wal-dir", "", "the directory of the write-ahead log, if not in the data directory"));
 
   private static final Command DEFRAG =
       new Command("defrag", "", "Defragments the database of a stopped member", DATA_DIR);

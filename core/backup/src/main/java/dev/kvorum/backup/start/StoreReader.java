@@ -25,7 +25,7 @@ import dev.kvorum.member.bootstrap.MemberDirectory;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.state.ApplyOutcome;
 import dev.kvorum.state.StateInventory;
-import dev.kvorum.state.TooManyKeysException;
+import dev.kvorum.state.keys.TooManyKeysException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -12,7 +12,7 @@ import dev.kvorum.healing.join.SetAside;
 import dev.kvorum.member.bootstrap.BackupAccess;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.state.StateInventory;
-import dev.kvorum.state.TooManyKeysException;
+import dev.kvorum.state.keys.TooManyKeysException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

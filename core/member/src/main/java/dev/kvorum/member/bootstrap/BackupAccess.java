@@ -56,7 +56,7 @@ public interface BackupAccess {
 
   /// Writes that moment to `database`, which is not synced.
   ///
-  /// @throws dev.kvorum.state.TooManyKeysException if the keys and leases need more memory than `keyBytesMax`
+  /// @throws dev.kvorum.state.keys.TooManyKeysException if the keys and leases need more memory than `keyBytesMax`
   void write(ClusterCommand command, String history, Path database, long keyBytesMax, Progress progress)
       throws IOException;
 

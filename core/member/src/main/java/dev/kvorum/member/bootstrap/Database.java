@@ -12,12 +12,12 @@ import dev.kvorum.member.storage.BackendLog;
 import dev.kvorum.state.Quota;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.StateOptions;
-import dev.kvorum.state.TooManyKeysException;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BackendCommit;
 import dev.kvorum.state.backend.BackendSize;
 import dev.kvorum.state.backend.ReceivedDigests;
 import dev.kvorum.state.keys.IndexFile;
+import dev.kvorum.state.keys.TooManyKeysException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -60,7 +60,7 @@ final class Database {
     } catch (TooManyKeysException e) {
       throw new IOException(
           ("the keys and leases in %s need about %s of heap, and this member has %s for them; give it %d MiB of memory"
-                  + " (the container's limit, or KVORUM_MEMORY), or remove history with etcdutl compact")
+                  + " (the container's limit, or KVORUM_MEMORY), or stop all members and run etcdutl compact for each")
               .formatted(
                   config.dbFile(), ByteSize.text(e.neededBytes()), ByteSize.text(config.backend().heapBytesMax()),
                   MemoryPlan.memoryMibFor(e.neededBytes())),

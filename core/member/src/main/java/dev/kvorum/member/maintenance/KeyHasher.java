@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 
 /// Hashes this member's keys for comparisons between members. It reads all history, so it runs on a worker. Any thread.
 public final class KeyHasher {
-  /// The hash at a compaction's revision changes when that compaction ends. etcd's small compactions end before the next
-  /// request arrives, so members agree only if each waits for the end.
+  /// The hash at a compaction's revision changes when that compaction ends. etcd's small compactions end before the
+  /// next request arrives, so members agree only if each waits for the end.
   @FunctionalInterface
   public interface Compactions {
     void afterCompactionAt(long revision, Runnable task, Consumer<EtcdException> refused);

@@ -1,10 +1,10 @@
 package dev.kvorum.member.storage;
 
 import dev.kvorum.env.ByteSize;
-import dev.kvorum.state.TooManyKeysException;
 import dev.kvorum.state.backend.BackendSize;
 import dev.kvorum.state.keys.Compaction;
 import dev.kvorum.state.keys.KvHash;
+import dev.kvorum.state.keys.TooManyKeysException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

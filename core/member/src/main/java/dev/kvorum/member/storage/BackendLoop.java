@@ -12,7 +12,6 @@ import dev.kvorum.member.apply.Halt;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.state.StateMachine;
-import dev.kvorum.state.TooManyKeysException;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BackendCommit;
 import dev.kvorum.state.backend.BackendSnapshot;
@@ -20,6 +19,7 @@ import dev.kvorum.state.backend.Defragmentation;
 import dev.kvorum.state.backend.ReceivedDigests;
 import dev.kvorum.state.backend.WriteBatch;
 import dev.kvorum.state.keys.Compaction;
+import dev.kvorum.state.keys.TooManyKeysException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -144,6 +144,9 @@ public final class BackendLoop {
   void defragment(Backend owner, DefragmentationEnd end) {
     loop.execute(
         () -> {
+          if (stopped) {
+            return; // the file's name may belong to a snapshot that only a restart can load
+          }
           if (owner != backend) {
             end.overtaken();
             return;

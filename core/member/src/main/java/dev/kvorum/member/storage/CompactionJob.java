@@ -7,6 +7,7 @@ import dev.kvorum.member.apply.StateMemory;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.WaitQueue;
 import dev.kvorum.member.request.WaitingTask;
 import dev.kvorum.state.StateMachine;
@@ -29,6 +30,7 @@ public final class CompactionJob {
   private final Meters meters;
   private final Runnable finished;
   private final WaitQueue<WaitingTask> waiters;
+  private final WaitQueue<WaitingTask> hashWaiters;
   private Runnable listener = () -> {};
   private Phase phase = Phase.IDLE;
   private long begunNanos;
@@ -54,8 +56,9 @@ public final class CompactionJob {
       StateMemory memory,
       Meters meters,
       Runnable finished,
-      WaitQueue<WaitingTask> waiters) {
-    this.waiters = waiters;
+      Fairness fairness) {
+    this.waiters = new WaitQueue<>(fairness, applyLoop.loop());
+    this.hashWaiters = new WaitQueue<>(fairness, applyLoop.loop());
     this.finished = finished;
     this.clock = clock;
     this.config = config;
@@ -91,8 +94,16 @@ public final class CompactionJob {
   /// Runs `task` as soon as no compaction at `revision` is under way, or `refused`. Any thread.
   public void afterCompactionAt(long revision, Runnable task, Consumer<EtcdException> refused) {
     if (machine.keys().isCompacting(revision)) {
-      WaitingTask waiter = new WaitingTask(Caller.member(applyLoop.loop()), task, refused);
-      applyLoop.loop().execute(() -> whenIdle(waiter));
+      applyLoop.loop().execute(() -> awaitCompactionAt(revision, task, refused));
+    } else {
+      task.run();
+    }
+  }
+
+  private void awaitCompactionAt(long revision, Runnable task, Consumer<EtcdException> refused) {
+    if (machine.keys().isCompacting(revision)) {
+      Runnable again = () -> awaitCompactionAt(revision, task, refused);
+      hashWaiters.add(new WaitingTask(Caller.member(applyLoop.loop()), again, refused));
     } else {
       task.run();
     }
@@ -152,6 +163,7 @@ public final class CompactionJob {
                     tellFinished(compaction, clock.nanos() - begunNanos);
                     finished.run();
                     listener.run();
+                    hashWaiters.drain(WaitingTask::run);
                     proceed();
                   } else {
                     long nanos = Math.max(pauseNanos, config.compaction().pauseNanos());
@@ -176,9 +188,11 @@ public final class CompactionJob {
   /// A snapshot has replaced the state that was being compacted.
   void replaced() {
     phase = Phase.IDLE;
+    hashWaiters.drain(WaitingTask::run);
   }
 
   void end() {
     waiters.close();
+    hashWaiters.close();
   }
 }

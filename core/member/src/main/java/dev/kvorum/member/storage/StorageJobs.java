@@ -80,7 +80,7 @@ public final class StorageJobs {
     this.compaction =
         new CompactionJob(
             world.clock(), config, machine, applyLoop, backendLoop, commits, memory, meters, indexFile::proceed,
-            new WaitQueue<>(fairness, applyLoop.loop()));
+            fairness);
     this.defragmentation =
         new DefragmentationJob(
             world.clock(), config.dbFile(), machine, applyLoop, backendLoop, commits, compaction::proceed, meters,

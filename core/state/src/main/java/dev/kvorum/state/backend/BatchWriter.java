@@ -42,7 +42,7 @@ final class BatchWriter {
     private final PendingRows rows;
 
     Ascending(Memtable.Slice slice) {
-      rows = new PendingRows(slice, 0);
+      rows = new PendingRows(slice, 0, Long.MAX_VALUE);
       tombstone[RevisionKey.SIZE] = 't';
     }
 

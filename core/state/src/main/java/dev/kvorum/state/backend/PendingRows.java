@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 /// The changes in a [Memtable.Slice], one after another in order of revision. Not thread-safe.
 public final class PendingRows {
   private final Memtable.Slice slice;
+  private final long toMain;
   private int row;
 
   private DeletedKeys.@Nullable Walk deleted;
@@ -17,7 +18,10 @@ public final class PendingRows {
   private byte[] record = new byte[0];
 
   /// Begins at the first row whose main is at least `fromMain`.
-  public PendingRows(Memtable.Slice slice, long fromMain) {
+  ///
+  /// @param toMain later rows are not touched, because their transaction may be under way
+  public PendingRows(Memtable.Slice slice, long fromMain, long toMain) {
+    this.toMain = toMain;
     this.slice = slice;
     this.row = slice.ceiling(fromMain, 0) - 1;
   }
@@ -27,7 +31,7 @@ public final class PendingRows {
     if (deleted != null && nextDeleted(deleted)) {
       return true;
     }
-    if (++row >= slice.rows()) {
+    if (++row >= slice.rows() || slice.main(row) > toMain) {
       return false;
     }
     main = slice.main(row);

@@ -55,7 +55,7 @@ public final class Changes {
       return held;
     }
     List<Event> events = new ArrayList<>(puts + deletes);
-    PendingRows pending = new PendingRows(rows, revision);
+    PendingRows pending = new PendingRows(rows, revision, Long.MAX_VALUE);
     while (pending.next() && pending.main() == revision) {
       events.add(Event.of(pending.record(), pending.main(), pending.sub(), pending.isTombstone()));
     }

@@ -122,8 +122,10 @@ final class CompactionHashes {
     if (hash == null) {
       return null;
     }
-    KvHash value = hash.value;
-    return value != null ? value : hash.complete(oldRows(hash, state));
+    synchronized (hash) { // a second worker waits, and does not read the database again
+      KvHash value = hash.value;
+      return value != null ? value : hash.complete(oldRows(hash, state));
+    }
   }
 
   private @Nullable Hash find(long revision) {

@@ -1,7 +1,5 @@
 package dev.kvorum.state.keys;
 
-import dev.kvorum.state.TooManyKeysException;
-
 /// The heap that an index may take while it is loaded, and how much of it is taken.
 final class IndexLimit {
   private final long bytesMax;

@@ -1,6 +1,5 @@
 package dev.kvorum.state.keys;
 
-import dev.kvorum.state.TooManyKeysException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

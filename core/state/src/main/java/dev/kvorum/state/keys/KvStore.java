@@ -4,7 +4,6 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Invariant;
-import dev.kvorum.state.TooManyKeysException;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BackendCommit;
 import dev.kvorum.state.backend.BucketName;

@@ -7,7 +7,6 @@ import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.Parts;
-import dev.kvorum.state.TooManyKeysException;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BucketName;
 import dev.kvorum.state.backend.MetaKey;

@@ -96,7 +96,7 @@ final class RevisionReader {
       if (slice == state.pending().length) {
         return false;
       }
-      pending = new PendingRows(state.pending()[slice++], fromMain);
+      pending = new PendingRows(state.pending()[slice++], fromMain, state.currentRevision());
     }
     RevisionKey.write(key, pending.main(), pending.sub());
     key[RevisionKey.SIZE] = 't';

@@ -3,9 +3,9 @@ package dev.kvorum.state.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
+import dev.kvorum.state.backend.RevisionMarks;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
-import dev.kvorum.state.backend.RevisionMarks;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

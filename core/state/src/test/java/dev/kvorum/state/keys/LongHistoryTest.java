@@ -63,6 +63,30 @@ class LongHistoryTest {
   }
 
   @SeededTest
+  void aViewFromTheMiddleOfALargeTransactionShowsNothingOfIt() throws IOException {
+    try (StoreRig rig = new StoreRig(directory.resolve("db"))) {
+      for (int i = 0; i < 2_000; i++) {
+        rig.put("k" + i, "old");
+      }
+      KvView before = rig.store.view();
+      KvTxn txn = rig.store.begin();
+      txn.deleteRange(KeyRange.all());
+      for (int i = 0; i < 5_000; i++) {
+        txn.put(Bytes.utf8("k" + i), Bytes.utf8("new"), 0);
+      }
+
+      try (before; KvView during = rig.store.view()) {
+        assertThat(during).isNotSameAs(before);
+        assertThat(during.count(KeyRange.all(), 0)).isEqualTo(2_000);
+        assertThat(during.get(Bytes.utf8("k7"), 0)).isEqualTo(before.get(Bytes.utf8("k7"), 0));
+        assertThat(during.events(1, Long.MAX_VALUE, 100_000, null).events()).hasSize(2_000);
+        assertThat(during.hashByRevision(0)).isEqualTo(before.hashByRevision(0));
+      }
+      txn.end();
+    }
+  }
+
+  @SeededTest
   void anOfflineCompactionInLittleMemoryLeavesWhatAMemberLeaves() throws IOException {
     try (StoreRig member = new StoreRig(directory.resolve("member"));
         StoreRig offline = new StoreRig(directory.resolve("offline"))) {

@@ -9,7 +9,6 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disks;
 import dev.kvorum.env.ThreadLoops;
-import dev.kvorum.state.TooManyKeysException;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.RevisionKey;
 import dev.kvorum.testing.SeededTest;

@@ -1,4 +1,4 @@
-package dev.kvorum.state;
+package dev.kvorum.state.keys;
 
 import dev.kvorum.env.ByteSize;
 import java.io.IOException;
