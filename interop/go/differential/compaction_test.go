@@ -23,7 +23,9 @@ func TestHashesEqualEtcdsAfterCompactionsInQuickSuccession(t *testing.T) {
 	}
 	revision, compactions := int64(1), []int64{1}
 	for step := range harness.Count(t, "KVORUM_OPS", 600, 10_000) {
-		asked := compactions[max(0, len(compactions)-1-random.Intn(12))]
+		// Ten hashes are kept. On both servers, the oldest ones go only when the next compactions have ended.
+		age := []int{0, 1, 2, 3, 5, 8, 20}[random.Intn(7)]
+		asked := compactions[max(0, len(compactions)-1-age)]
 		last := compactions[len(compactions)-1]
 		if last < revision && random.Intn(3) == 0 {
 			last += 1 + random.Int63n(revision-last)
