@@ -122,10 +122,8 @@ final class CompactionHashes {
     if (hash == null) {
       return null;
     }
-    synchronized (hash) { // a second worker waits, and does not read the database again
-      KvHash value = hash.value;
-      return value != null ? value : hash.complete(oldRows(hash, state));
-    }
+    KvHash value = hash.value;
+    return value != null ? value : hash.complete(oldRows(hash, state));
   }
 
   private @Nullable Hash find(long revision) {
