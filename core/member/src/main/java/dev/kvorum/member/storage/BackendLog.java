@@ -43,8 +43,7 @@ public final class BackendLog {
     LOG.atInfo().addKeyValue("revision", compaction.revision()).log("compact tree index");
   }
 
-  /// @param hash null when a stop came in between, so that not all revisions were seen
-  /// @param hash null unless it is computed already
+  /// @param hash null if the compaction was resumed after a stop, or its hash is not computed yet
   static void compacted(Compaction compaction, @Nullable KvHash hash, BackendSize size, long tookNanos) {
     LoggingEventBuilder line =
         LOG.atInfo()

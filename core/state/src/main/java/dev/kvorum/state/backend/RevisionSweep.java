@@ -8,10 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The physical part of one compaction: visits the revisions since the compaction before, and the older ones that the
-/// index has marked, in bounded steps. It deletes those not kept, and notes in the last step's transaction that it is
-/// finished. That step deletes nothing: so the pages that the ones before gave up count as free by then, and whoever
-/// waited for the end sees the space he has won.
+/// Deletes compacted revisions from the database, in bounded steps. It visits all revisions since the previous
+/// compaction, and the older revisions that the key index has marked.
+///
+/// The last transaction records the compaction as finished, and deletes nothing. The pages of the earlier steps are
+/// free by then, so the size in use is already lower when a physical compaction returns.
 ///
 /// After a crash it is begun again from the start: what was deleted is gone, the rest is decided alike.
 ///

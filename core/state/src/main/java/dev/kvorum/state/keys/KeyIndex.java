@@ -296,7 +296,7 @@ public final class KeyIndex implements RevisionRun.Target {
 
   /// Compacts at `rev` the leaf that `from` falls into.
   ///
-  /// @param dropped gets a mark for each dropped revision that it can have one for
+  /// @param dropped gets a mark for each dropped revision up to the previous compaction
   /// @return where the next call begins; null when that was the last leaf
   byte @Nullable [] compactLeaf(byte[] from, long rev, RevisionMarks dropped) {
     byte[] next = null;
