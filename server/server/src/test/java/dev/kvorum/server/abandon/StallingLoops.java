@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// The threads of one member. A test can stall each loop, and the pools, until [#release].
@@ -57,7 +56,9 @@ final class StallingLoops implements Loops {
   /// Waits until the loop has run the tasks that it has now, and what it does after a batch.
   void awaitBatch(String name) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    Objects.requireNonNull(byName.get(name)).schedule(TimeUnit.MILLISECONDS.toNanos(1), () -> done.complete(true));
+    Loop loop = Objects.requireNonNull(byName.get(name));
+    // A timer can run before the end of the same batch. A task that a timer adds belongs to the next batch.
+    loop.schedule(0, () -> loop.execute(() -> done.complete(true)));
     done.join();
   }
 
