@@ -36,7 +36,7 @@ final class Main {
     for (Scenario scenario : options.scenarios()) {
       System.out.println(scenario);
       Path directory = Files.createTempDirectory(options.directory(), "twin-" + scenario.number() + "-");
-      if (passes(options.trial(), scenario, directory)) {
+      if (play(options.trial(), scenario, directory)) {
         Commands.delete(directory);
       } else {
         System.out.printf("  again: bin/trial twin --seed %d --scenario %d%n", scenario.seed(), scenario.number());
@@ -48,7 +48,8 @@ final class Main {
     return found.isEmpty() && unfinished.isEmpty();
   }
 
-  private boolean passes(TwinTrial trial, Scenario scenario, Path directory) throws IOException {
+  /// @return whether nothing is left to examine. An unclear harm can be a rare fault, which a replay may not show again
+  private boolean play(TwinTrial trial, Scenario scenario, Path directory) throws IOException {
     long startNanos = System.nanoTime();
     TwinTrial.Result result;
     try {
@@ -70,7 +71,7 @@ final class Main {
     }
     long seconds = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
     System.out.printf("  findings: %d, plays: %d, seconds: %d%n", result.findings().size(), result.plays(), seconds);
-    return result.findings().isEmpty();
+    return result.findings().isEmpty() && result.unclear().isEmpty();
   }
 
   private static String frequency(Count count) {
