@@ -32,9 +32,11 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.BlockingClientCall;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
@@ -193,7 +195,7 @@ class StopTest {
   }
 
   @Test
-  void callsThatWaitForALockOrAnElectionEndAndLeaveNoKey() throws Exception {
+  void callsThatWaitForALockOrAnElectionAreRepeatedAndLeaveNoKey() throws Exception {
     LockRequest lock = LockRequest.newBuilder().setName(KEY).build();
     ByteString held = LockGrpc.newBlockingStub(channel).lock(lock).getKey();
     awaitRunning(0);
@@ -203,8 +205,10 @@ class StopTest {
 
     server.stop();
 
-    assertThatThrownBy(waiter::get).hasRootCauseMessage("UNAVAILABLE: etcdserver: server stopped");
-    assertThatThrownBy(candidate::get).hasRootCauseMessage("UNAVAILABLE: etcdserver: server stopped");
+    for (var call : List.of(waiter, candidate)) {
+      // grpc-java repeats a refused stream by itself, on a new connection
+      assertThatThrownBy(call::get).hasMessageContaining("UNAVAILABLE").hasRootCauseInstanceOf(ConnectException.class);
+    }
     close();
     start();
     RangeRequest all = RangeRequest.newBuilder().setKey(KEY).setRangeEnd(ByteString.copyFromUtf8("l")).build();

@@ -58,6 +58,12 @@ public interface Call extends RequestHeaders {
   /// Ends the call with a status, after everything that was sent. A started message must be complete.
   void close(GrpcCode code, String text);
 
+  /// Like [#close], for a call that has sent nothing and that is safe to repeat. A transport that can tell this to the
+  /// client's gRPC library does so in place of the status.
+  default void closeForRepeat(GrpcCode code, String text) {
+    close(code, text);
+  }
+
   /// Ends the call in the middle of a message, and discards unsent data. The client sees a failure.
   void abort(GrpcCode code, String text);
 

@@ -50,7 +50,12 @@ public record RpcMethod(String fullName, Type type, boolean isInspection) {
 
   /// Whether a call can wait for any time without doing anything.
   boolean isLongLived() {
-    return isEndless() || fullName.equals("v3lockpb.Lock/Lock") || fullName.equals("v3electionpb.Election/Campaign");
+    return isEndless() || waitsForTurn();
+  }
+
+  /// Whether a call waits for a lock or an election. A repeated call with the same lease uses the same key.
+  boolean waitsForTurn() {
+    return fullName.equals("v3lockpb.Lock/Lock") || fullName.equals("v3electionpb.Election/Campaign");
   }
 
   boolean isRenewal() {

@@ -262,8 +262,18 @@ abstract class ServedCall<Q> implements CallListener {
       ended = true;
       ending(code);
       endRequest(null, text);
-      call.close(code, text);
+      close(code, text);
       finish(code);
+    }
+  }
+
+  /// A stopping etcd closes the connection of a waiting lock. HAProxy passes that on as a refused stream, which gRPC
+  /// libraries repeat by themselves. A status would use up the one retry that IBM's etcd-java has.
+  private void close(GrpcCode code, String text) {
+    if (text.equals(EtcdError.STOPPED.message()) && endpoint.method().waitsForTurn()) {
+      call.closeForRepeat(code, text);
+    } else {
+      call.close(code, text);
     }
   }
 

@@ -147,6 +147,12 @@ public final class GrpcCall implements Call {
     }
   }
 
+  @Override
+  public void closeForRepeat(GrpcCode code, String text) {
+    ended = true;
+    stream.reset(Http2Error.REFUSED_STREAM);
+  }
+
   /// A reset cannot carry the status, so the client sees `CANCELLED`. Only `REFUSED_STREAM` gives it `UNAVAILABLE`.
   /// That code also lets it repeat the call, which is safe for a range.
   @Override
