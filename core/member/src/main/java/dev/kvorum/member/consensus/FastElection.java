@@ -11,6 +11,7 @@ import dev.kvorum.raft.Message;
 import dev.kvorum.raft.RaftState;
 import dev.kvorum.raft.RawNode;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Starts an election early when a follower's leader is gone.
 ///
@@ -38,6 +39,7 @@ final class FastElection {
   private boolean anotherStands;
   /// The last term in which this member has led.
   private long ledTerm = -1;
+  private volatile @Nullable Long leaderEndedNanos;
 
   FastElection(RawNode node, MemberConfig config, Loop loop, PeerLinks links, Supplier<PeerView> peers, Stalls stalls) {
     this.node = node;
@@ -84,7 +86,10 @@ final class FastElection {
   }
 
   /// The process of `member` has ended. Its last heartbeat can still arrive, and make it the leader again.
-  void ended(long member) {
+  void ended(long member, long nowNanos) {
+    if (member == node.lead()) {
+      leaderEndedNanos = nowNanos;
+    }
     gone(member);
     loop.schedule(
         options.tickNanos() / 8,
@@ -93,6 +98,12 @@ final class FastElection {
             gone(member);
           }
         });
+  }
+
+  /// How much longer plain Raft would wait at least, after the end of a leader's process, before it elects. Any thread.
+  long skippedTimeoutNanos(long nowNanos) {
+    Long endedNanos = leaderEndedNanos;
+    return endedNanos == null ? 0 : Math.max(0, endedNanos + options.electionNanos() - nowNanos);
   }
 
   /// Gives up `member` if it is the leader. Ignored without pre-vote, because a false alarm would then end the term.

@@ -408,8 +408,13 @@ public final class RaftLoop implements ApplyLoop.Source {
     loop.execute(
         () -> {
           writes.processEnded(member);
-          fastElection.ended(member);
+          fastElection.ended(member, world.clock().nanos());
         });
+  }
+
+  /// See [FastElection#skippedTimeoutNanos]. Any thread.
+  public long skippedTimeoutNanos() {
+    return fastElection.skippedTimeoutNanos(world.clock().nanos());
   }
 
   /// How sending a snapshot to `member` ended. Any thread.

@@ -69,6 +69,7 @@ public final class LeaseKeeper {
   private final MemberConfig config;
   private final ApplyLoop applyLoop;
   private final Proposals proposals;
+  private final RaftLoop raftLoop;
   private final ReadIndex readIndex;
   private final LeaderTransfers transfers;
   private final PeerLinks links;
@@ -86,6 +87,8 @@ public final class LeaseKeeper {
   private final Map<Long, Lifetime> revoking = new TreeMap<>();
   /// No other member was elected before this time, at which the last successful confirmation began.
   private @Nullable Long confirmedNanos;
+  /// When the first confirmation began that was asked for after the last success.
+  private @Nullable Long unconfirmedSinceNanos;
   private boolean retired;
 
   public LeaseKeeper(
@@ -103,6 +106,7 @@ public final class LeaseKeeper {
     this.config = config;
     this.applyLoop = applyLoop;
     this.proposals = proposals;
+    this.raftLoop = raftLoop;
     this.readIndex = readIndex;
     this.transfers = raftLoop.transfers();
     this.links = links;
@@ -177,8 +181,10 @@ public final class LeaseKeeper {
       return;
     }
     leadership = inTerm;
+    unconfirmedSinceNanos = null;
     time.start(world.clock().nanos());
-    expiry.promote(now(), config.raft().electionNanos());
+    // The leader before may only seem to have ended, and still renew leases. Clients get as much time as from etcd, too.
+    expiry.promote(now(), config.raft().electionNanos() + raftLoop.skippedTimeoutNanos());
     long predecessor = transfers.predecessorIn(inTerm);
     if (predecessor != 0 && expiry.size() > 0) {
       fetchFrom(predecessor);
@@ -245,11 +251,13 @@ public final class LeaseKeeper {
   /// applied that was committed when it was asked.
   private void confirm(Caller caller, Runnable then, Consumer<EtcdException> refuse) {
     long begunNanos = world.clock().nanos();
+    unconfirmedSinceNanos = unconfirmedSince(begunNanos);
     readIndex.awaitForLeases(
         caller,
         () -> {
           if (expiry.isPrimary()) {
             confirmedNanos = begunNanos;
+            unconfirmedSinceNanos = null;
             renewable();
             then.run();
           } else {
@@ -312,24 +320,34 @@ public final class LeaseKeeper {
     whenPrimary(Caller.member(homeFor(ids.size())), () -> renewNow(ids, ttlSeconds), ttlSeconds::refuse);
   }
 
-  /// Renews leases without a confirmation, if the request came less than an election timeout after the last one. The
-  /// others elect no leader in that time. Even if they did, it would add an election timeout to each TTL.
+  /// Since when this leader waits for a confirmation, as far as known. Otherwise `nowNanos`.
+  long unconfirmedSince(long nowNanos) {
+    return unconfirmedSinceNanos == null ? nowNanos : unconfirmedSinceNanos;
+  }
+
+  /// Renews leases without a confirmation, for as long as Raft lets a leader go on without a quorum: up to two election
+  /// timeouts after the last one. The next leader's TTLs cover that time: the others wait for one election timeout, and
+  /// [#promote] adds another. But voters that have restarted do not wait. So if the request came more than one election
+  /// timeout after the confirmation, the excess is taken off the TTL in the response.
   ///
   /// @return as for [#renew], or null if the request must wait for its confirmation
   @Nullable List<Long> renewUnconfirmed(List<Long> ids, long arrivedNanos) {
     long electionNanos = config.raft().electionNanos();
     if (confirmedNanos == null
-        || arrivedNanos - confirmedNanos >= electionNanos
+        || arrivedNanos - confirmedNanos >= 2 * electionNanos
         || world.clock().nanos() - arrivedNanos >= electionNanos) {
       return null;
     }
+    long excessNanos = Math.max(0, arrivedNanos - confirmedNanos - electionNanos);
+    long excessSeconds = Math.ceilDiv(excessNanos, TimeUnit.SECONDS.toNanos(1));
     List<Long> ttlSeconds = new ArrayList<>(ids.size());
     for (long id : ids) {
-      if (!(expiry.renew(id, now()) instanceof Renewal.Renewed renewed)) {
+      if (!(expiry.renew(id, now()) instanceof Renewal.Renewed renewed) || renewed.ttlSeconds() <= excessSeconds) {
         return null;
       }
-      ttlSeconds.add(renewed.ttlSeconds());
+      ttlSeconds.add(renewed.ttlSeconds() - excessSeconds);
     }
+    meters.leasesRenewed(ids.size());
     return ttlSeconds;
   }
 

@@ -164,7 +164,13 @@ final class RenewalQueue {
     failed.clear();
     long nowNanos = clock.nanos();
     if (route == Route.LOCAL && applyLoop.appliedIndex() >= raftLoop.status().committed()) { // no revocation waits
-      sent.stream().filter(batch -> nowNanos - batch.sentNanos >= overdueNanos).toList().forEach(Batch::endUnconfirmed);
+      // Behind an overdue confirmation, a new batch does not wait for its own: this member may step down before.
+      boolean areAllOverdue = nowNanos - keeper.unconfirmedSince(nowNanos) >= overdueNanos;
+      for (Batch batch : List.copyOf(sent)) {
+        if (areAllOverdue || nowNanos - batch.sentNanos >= overdueNanos) {
+          batch.endUnconfirmed();
+        }
+      }
     }
     List<Renewal> late = waiting.stream().filter(renewal -> nowNanos - renewal.deadlineNanos() >= 0).toList();
     waiting.removeIf(renewal -> nowNanos - renewal.deadlineNanos() >= 0 || renewal.caller().hasEnded());

@@ -215,12 +215,16 @@ public final class LeaseClient {
 
   private void renewed(Leasing lease, KeepAliveStream.Response response, Node node) {
     scheduler.trace().event(scheduler.now(), "lease" + number, "renewed", lease.id, response.ttlSeconds());
-    cluster.confirmations().answered(lease.id, response.askedNanos());
+    long ttlNanos = response.ttlSeconds() * 1_000_000_000L;
+    boolean hasShorterTtl = ttlNanos > 0 && ttlNanos < lease.ttlNanos;
+    cluster.confirmations().answered(lease.id, response.askedNanos(), hasShorterTtl);
     if (response.lease() != lease.id) {
       cluster.found("renewals are answered in order", "lease " + response.lease() + " in place of " + lease.id);
     } else if (response.ttlSeconds() > 0) {
-      lease.renewalsAskedNanos.add(response.askedNanos());
-      lease.responses.add(new Leasing.Renewed(scheduler.now(), response.ttlSeconds() * 1_000_000_000L));
+      if (!hasShorterTtl || cluster.confirmations().coversWholeTtl(response.askedNanos())) {
+        lease.renewalsAskedNanos.add(response.askedNanos());
+      }
+      lease.responses.add(new Leasing.Renewed(scheduler.now(), ttlNanos));
     } else {
       gone(lease, "a renewal by " + node.name() + " is told that it is gone");
     }

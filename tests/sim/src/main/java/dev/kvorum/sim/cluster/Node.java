@@ -96,6 +96,7 @@ public final class Node {
   private int lives;
   private long applyNanosPerCost;
   private long appliedCost;
+  private long leasesRenewed;
 
   Node(
       Cluster cluster,
@@ -177,6 +178,11 @@ public final class Node {
 
   public @Nullable SimHost host() {
     return host;
+  }
+
+  /// The sum of `etcd_debugging_lease_renewed_total` over all processes of this machine.
+  long leasesRenewed() {
+    return leasesRenewed;
   }
 
   /// The running member; null when there is none.
@@ -296,10 +302,9 @@ public final class Node {
     judgeDatabase();
     try {
       Observer observer = new Observer(process);
-      Meters meters = cluster.healingJudge().metersOf(this);
       MemberContext context =
           new MemberContext(
-              process.world(clock, view), new MemoryBudget(MEMORY_BYTES), net, observer, meters, observer);
+              process.world(clock, view), new MemoryBudget(MEMORY_BYTES), net, observer, observer, observer);
       state = StartState.OPENING;
       MemberParts parts = new MemberParts(cluster, this, context, net, observer);
       succession = parts.succession();
@@ -367,11 +372,21 @@ public final class Node {
     }
   }
 
-  private final class Observer implements Lifecycle, RaftTap, Succession.Listener {
+  private final class Observer implements Lifecycle, Meters, RaftTap, Succession.Listener {
     private final SimHost process;
 
     Observer(SimHost process) {
       this.process = process;
+    }
+
+    @Override
+    public void defragmentationBegun() {
+      cluster.healingJudge().defragmentationBegun(Node.this);
+    }
+
+    @Override
+    public void leasesRenewed(int count) {
+      leasesRenewed += count;
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.kvorum.sim.judge;
 import dev.kvorum.healing.join.SetAside;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.host.HealingEvent;
-import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Databases;
@@ -86,13 +85,8 @@ public final class HealingJudge {
     return cluster.nodes().stream().mapToInt(node -> node.config().cluster().learnersMax()).max().orElseThrow() - 1;
   }
 
-  public Meters metersOf(Node node) {
-    return new Meters() {
-      @Override
-      public void defragmentationBegun() {
-        defragmentationBegunNanos.put(node, cluster.scheduler().now());
-      }
-    };
+  public void defragmentationBegun(Node node) {
+    defragmentationBegunNanos.put(node, cluster.scheduler().now());
   }
 
   public void reported(Node node, HealingEvent event) {

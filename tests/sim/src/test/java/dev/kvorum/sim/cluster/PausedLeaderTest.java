@@ -112,7 +112,7 @@ class PausedLeaderTest {
 
   /// It notices that it is cut off up to two election timeouts later; the others may have elected after one.
   @Test
-  void aLeaderThatIsCutOffRenewsNoLeaseOnceAnotherIsElected() {
+  void aLeaderThatIsCutOffPromisesNoWholeTtlOnceAnotherIsElected() {
     int twoLed = 0;
     for (long seed = 1; seed <= 16; seed++) {
       begin(seed);

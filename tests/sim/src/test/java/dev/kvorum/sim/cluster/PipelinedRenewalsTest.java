@@ -86,19 +86,49 @@ class PipelinedRenewalsTest {
     assertThat(stream.refusal()).isNull();
   }
 
-  @Test
-  void aLeaderThatIsCutOffRenewsOnlyWhileNoOtherCanHaveBeenElected() {
+  /// As in etcd. A client behind a balancer can then send its next renewal to another member in time.
+  @ParameterizedTest
+  @ValueSource(longs = {0, 200, 400, 600, 800})
+  void aLeaderThatIsCutOffRenewsUntilItStepsDown(long cutMillis) {
+    stage.pass(cutMillis * 1_000_000);
     cluster.isolate(leader);
+    long cutNanos = stage.scheduler.now();
     KeepAliveStream stream = streamTo(leader);
     stream.renew(1);
     awaitResponses(1, SECOND / 2);
     assertThat(responses).map(Response::ttlSeconds).containsExactly(60L);
+    assertThat(leader.leasesRenewed()).isEqualTo(1);
 
-    stage.pass(SECOND * 3 / 4);
+    // The last confirmation is up to 0.5 s older than the cut, and counts for two election timeouts.
+    while (leads(leader) && stage.scheduler.now() - cutNanos < SECOND * 7 / 5) {
+      int count = responses.size();
+      stream.renew(1);
+      stage.pass(SECOND / 10);
+      assertThat(responses.size() == count + 1 || !leads(leader)).as("an answer to renewal %d", count).isTrue();
+    }
+    assertThat(responses.getLast().ttlSeconds()).as("another leader may have begun its TTL").isEqualTo(59L);
+
+    assertThat(stage.within(SECOND, () -> !leads(leader))).isTrue();
+    int answered = responses.size();
     stream.renew(1);
     stage.pass(5 * SECOND);
-    assertThat(responses).hasSize(1);
+    assertThat(responses).hasSize(answered);
     assertThat(stream.refusal()).as("after an error, some clients give their lease up").isNull();
+  }
+
+  /// etcd waits for an election timeout before it elects, and its new leader adds another.
+  @Test
+  void anEarlyElectionAfterAKillEndsNoLeaseSoonerThanInEtcd() {
+    leader.kill();
+    stage.pass(SECOND * 3 / 4);
+    assertThat(cluster.nodes()).anyMatch(node -> node != leader && leads(node));
+    stage.pass(61 * SECOND);
+    streamTo(follower).renew(1);
+    awaitResponses(1, SECOND);
+    stage.pass(SECOND);
+    streamTo(follower).renew(2);
+    awaitResponses(2, 2 * SECOND);
+    assertThat(responses).map(Response::ttlSeconds).containsExactly(60L, 0L);
   }
 
   @Test
