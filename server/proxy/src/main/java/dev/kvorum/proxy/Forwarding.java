@@ -101,7 +101,12 @@ final class Forwarding implements CallListener {
   private void end(Status status) {
     GrpcCode code = Objects.requireNonNullElse(GrpcCode.ofNumber(status.getCode().value()), GrpcCode.UNKNOWN);
     release(code);
-    client.close(code, Objects.requireNonNullElse(status.getDescription(), ""));
+    String text = Objects.requireNonNullElse(status.getDescription(), "");
+    if (text.equals(UpstreamConnection.REFUSED)) {
+      client.closeForRepeat(code, text);
+    } else {
+      client.close(code, text);
+    }
   }
 
   private void release(GrpcCode code) {

@@ -45,6 +45,11 @@ final class UpstreamConnection extends Http2EventAdapter {
   /// The reason of a member that closes the connection because of its pings.
   static final String TOO_MANY_PINGS = "too_many_pings";
 
+  private static final String RESET = "the member has reset the call: ";
+
+  /// The description of a call that is safe to repeat, because the member has refused its stream.
+  static final String REFUSED = RESET + Http2Error.REFUSED_STREAM;
+
   private static final int HEADER_BYTES_MAX = 1 << 20;
   private static final long HANDSHAKE_SECONDS = 20;
 
@@ -227,7 +232,7 @@ final class UpstreamConnection extends Http2EventAdapter {
   @Override
   public void onRstStreamRead(ChannelHandlerContext context, int id, long code) {
     Status status = code == Http2Error.CANCEL.code() ? Status.CANCELLED : Status.UNAVAILABLE;
-    end(id, status.withDescription("the member has reset the call: " + Http2Error.valueOf(code)));
+    end(id, status.withDescription(RESET + Http2Error.valueOf(code)));
   }
 
   @Override

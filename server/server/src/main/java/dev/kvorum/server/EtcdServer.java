@@ -50,8 +50,13 @@ import org.slf4j.LoggerFactory;
 public final class EtcdServer {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
 
-  /// At a stop, how long a call may still wait for a lock or an election. The member takes no new calls meanwhile.
+  /// At a stop, how long a call may still wait for a lock or an election once the member takes no new calls.
   private static final long LAST_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /// At a stop, the least time for the running calls. Those that have waited for a lock need it to delete their keys.
+  private static final long LAST_CALLS_NANOS = 2 * LAST_TURN_NANOS;
+
+  private static final long TURNS_POLL_MILLIS = 5;
 
   /// At a stop, how long a client may be silent after its last response before its connection is closed, as in etcd.
   private static final long LAST_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -388,6 +393,7 @@ public final class EtcdServer {
   /// The endless streams end last, so that clients can renew their leases for as long as this member may expire them.
   private void drainClients() throws InterruptedException {
     long deadline = System.nanoTime() + drainNanosMax();
+    serveWhileTurnsWait(deadline - LAST_CALLS_NANOS);
     listeners.clients().refuse();
     listeners.clientHttp().refuse();
     Connections connections = listeners.clients().connections(); // with those of clientHttp
@@ -397,6 +403,14 @@ public final class EtcdServer {
     node.calls().running().awaitNone(deadline - System.nanoTime());
     node.calls().endStreams();
     connections.awaitClosed(LAST_SILENCE_NANOS, Math.max(deadline - System.nanoTime(), LAST_STATUS_NANOS));
+  }
+
+  /// A call that waits for a lock or an election loses its place when it ends. So the member goes on serving all
+  /// clients while there are such calls, as etcd does.
+  private void serveWhileTurnsWait(long deadlineNanos) throws InterruptedException {
+    while (!member.turns().isEmpty() && deadlineNanos - System.nanoTime() > 0) {
+      TimeUnit.MILLISECONDS.sleep(TURNS_POLL_MILLIS);
+    }
   }
 
   private void closingLine(String message) {

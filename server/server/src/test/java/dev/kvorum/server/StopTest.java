@@ -23,6 +23,7 @@ import dev.kvorum.api.v3electionpb.ElectionGrpc;
 import dev.kvorum.api.v3electionpb.LeaderRequest;
 import dev.kvorum.api.v3lockpb.LockGrpc;
 import dev.kvorum.api.v3lockpb.LockRequest;
+import dev.kvorum.api.v3lockpb.UnlockRequest;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.testing.Await;
 import io.grpc.CallOptions;
@@ -61,7 +62,11 @@ class StopTest {
   /// The request timeout is 105 s, so a stop that waits for it fails the test.
   @BeforeEach
   void start() throws Exception {
-    server = TestServer.start(directory, "--election-timeout=50000");
+    start("--election-timeout=50000");
+  }
+
+  private void start(String flag) throws Exception {
+    server = TestServer.start(directory, flag);
     address = server.clientAddresses().getFirst();
     channel =
         NettyChannelBuilder.forAddress(address).usePlaintext().flowControlWindow(65_535)
@@ -195,13 +200,31 @@ class StopTest {
   }
 
   @Test
-  void callsThatWaitForALockOrAnElectionAreRepeatedAndLeaveNoKey() throws Exception {
+  void theMemberServesUntilAWaitingCallHasItsLock() throws Exception {
+    LockRequest lock = LockRequest.newBuilder().setName(KEY).build();
+    ByteString held = LockGrpc.newBlockingStub(channel).lock(lock).getKey();
+    var waiter = LockGrpc.newFutureStub(channel).lock(lock);
+    Await.until("the call waits", () -> !server.member().turns().isEmpty());
+
+    stopping.start();
+    assertThat(stopping.join(Duration.ofSeconds(1))).as("has stopped").isFalse();
+    LockGrpc.newBlockingStub(channel).unlock(UnlockRequest.newBuilder().setKey(held).build());
+
+    assertThat(waiter.get().getKey()).isNotEqualTo(held);
+    stopping.join();
+  }
+
+  @Test
+  void callsThatStillWaitForALockOrAnElectionAreRepeatedAndLeaveNoKey() throws Exception {
+    close();
+    start("--election-timeout=500"); // the request timeout is 6 s
     LockRequest lock = LockRequest.newBuilder().setName(KEY).build();
     ByteString held = LockGrpc.newBlockingStub(channel).lock(lock).getKey();
     awaitRunning(0);
     var waiter = LockGrpc.newFutureStub(channel).lock(lock);
     var candidate = ElectionGrpc.newFutureStub(channel).campaign(CampaignRequest.newBuilder().setName(KEY).build());
     awaitRunning(2);
+    Await.until("a call waits", () -> !server.member().turns().isEmpty());
 
     server.stop();
 

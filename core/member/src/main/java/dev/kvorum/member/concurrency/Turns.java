@@ -19,6 +19,10 @@ public final class Turns {
     waiting.remove(turn);
   }
 
+  public boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
   /// Ends the present waits and all later ones.
   public void stop() {
     isStopping = true;

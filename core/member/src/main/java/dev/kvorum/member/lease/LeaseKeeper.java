@@ -87,8 +87,6 @@ public final class LeaseKeeper {
   private final Map<Long, Lifetime> revoking = new TreeMap<>();
   /// No other member was elected before this time, at which the last successful confirmation began.
   private @Nullable Long confirmedNanos;
-  /// When the first confirmation began that was asked for after the last success.
-  private @Nullable Long unconfirmedSinceNanos;
   private boolean retired;
 
   public LeaseKeeper(
@@ -181,7 +179,6 @@ public final class LeaseKeeper {
       return;
     }
     leadership = inTerm;
-    unconfirmedSinceNanos = null;
     time.start(world.clock().nanos());
     // The leader before may only seem to have ended, and still renew leases. Clients get as much time as from etcd, too.
     expiry.promote(now(), config.raft().electionNanos() + raftLoop.skippedTimeoutNanos());
@@ -251,13 +248,11 @@ public final class LeaseKeeper {
   /// applied that was committed when it was asked.
   private void confirm(Caller caller, Runnable then, Consumer<EtcdException> refuse) {
     long begunNanos = world.clock().nanos();
-    unconfirmedSinceNanos = unconfirmedSince(begunNanos);
     readIndex.awaitForLeases(
         caller,
         () -> {
           if (expiry.isPrimary()) {
             confirmedNanos = begunNanos;
-            unconfirmedSinceNanos = null;
             renewable();
             then.run();
           } else {
@@ -320,9 +315,9 @@ public final class LeaseKeeper {
     whenPrimary(Caller.member(homeFor(ids.size())), () -> renewNow(ids, ttlSeconds), ttlSeconds::refuse);
   }
 
-  /// Since when this leader waits for a confirmation, as far as known. Otherwise `nowNanos`.
-  long unconfirmedSince(long nowNanos) {
-    return unconfirmedSinceNanos == null ? nowNanos : unconfirmedSinceNanos;
+  /// Whether the last confirmation was more than an election timeout old at `nanos`. Raft can then depose this leader.
+  boolean mayStepDownAt(long nanos) {
+    return confirmedNanos != null && nanos - confirmedNanos > config.raft().electionNanos();
   }
 
   /// Renews leases without a confirmation, for as long as Raft lets a leader go on without a quorum: up to two election

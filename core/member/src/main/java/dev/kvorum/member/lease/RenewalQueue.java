@@ -164,10 +164,8 @@ final class RenewalQueue {
     failed.clear();
     long nowNanos = clock.nanos();
     if (route == Route.LOCAL && applyLoop.appliedIndex() >= raftLoop.status().committed()) { // no revocation waits
-      // Behind an overdue confirmation, a new batch does not wait for its own: this member may step down before.
-      boolean areAllOverdue = nowNanos - keeper.unconfirmedSince(nowNanos) >= overdueNanos;
       for (Batch batch : List.copyOf(sent)) {
-        if (areAllOverdue || nowNanos - batch.sentNanos >= overdueNanos) {
+        if (nowNanos - batch.sentNanos >= overdueNanos || keeper.mayStepDownAt(batch.sentNanos)) {
           batch.endUnconfirmed();
         }
       }

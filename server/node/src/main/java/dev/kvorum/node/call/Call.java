@@ -58,7 +58,7 @@ public interface Call extends RequestHeaders {
   /// Ends the call with a status, after everything that was sent. A started message must be complete.
   void close(GrpcCode code, String text);
 
-  /// Like [#close], for a call that has sent nothing and that is safe to repeat. A transport that can tell this to the
+  /// Like [#close], for a call that is safe to repeat. If nothing has been sent, a transport that can tell this to the
   /// client's gRPC library does so in place of the status.
   default void closeForRepeat(GrpcCode code, String text) {
     close(code, text);

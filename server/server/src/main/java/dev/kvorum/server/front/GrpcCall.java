@@ -149,8 +149,12 @@ public final class GrpcCall implements Call {
 
   @Override
   public void closeForRepeat(GrpcCode code, String text) {
-    ended = true;
-    stream.reset(Http2Error.REFUSED_STREAM);
+    if (headersSent) {
+      close(code, text);
+    } else {
+      ended = true;
+      stream.reset(Http2Error.REFUSED_STREAM);
+    }
   }
 
   /// A reset cannot carry the status, so the client sees `CANCELLED`. Only `REFUSED_STREAM` gives it `UNAVAILABLE`.

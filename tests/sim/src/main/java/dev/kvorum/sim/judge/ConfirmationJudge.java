@@ -11,8 +11,8 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /// Checks that a renewal is answered only after a follower has acknowledged a round of heartbeats that began after the
-/// renewal arrived. If a round is overdue, one that began within an election timeout before the renewal is enough. One
-/// within two election timeouts is enough for a response with a shorter TTL.
+/// renewal arrived. If such a round is overdue, one that began within an election timeout before the renewal is enough.
+/// One within two election timeouts is enough for a response with a shorter TTL.
 ///
 /// An earlier round harms a lease only if the leader is deposed during that round, which few runs show.
 /// A sole voter needs no acknowledgement, so the check pauses while any member has such a configuration.
@@ -60,9 +60,9 @@ public final class ConfirmationJudge {
 
   /// A member sends the response to a renewal now.
   public void answered(long lease, long arrivedNanos, boolean hasShorterTtl) {
-    boolean isOverdue = nowNanos.getAsLong() - acknowledgedRoundNanos >= OVERDUE_NANOS;
-    long allowedNanos = hasShorterTtl ? 2 * EARLIER_ROUND_NANOS : EARLIER_ROUND_NANOS;
-    if (!isConfirmedSince(isOverdue ? arrivedNanos - allowedNanos : arrivedNanos)) {
+    boolean isOverdue = nowNanos.getAsLong() - arrivedNanos >= OVERDUE_NANOS;
+    long earlierNanos = isOverdue ? EARLIER_ROUND_NANOS : 0;
+    if (!isConfirmedSince(arrivedNanos - (hasShorterTtl ? 2 * EARLIER_ROUND_NANOS : earlierNanos))) {
       found.accept(
           "renewals are confirmed",
           "the renewal of lease %d arrived at %.3f, and the newest acknowledged round began at %.3f"

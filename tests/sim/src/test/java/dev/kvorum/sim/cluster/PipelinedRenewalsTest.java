@@ -99,6 +99,8 @@ class PipelinedRenewalsTest {
     assertThat(responses).map(Response::ttlSeconds).containsExactly(60L);
     assertThat(leader.leasesRenewed()).isEqualTo(1);
 
+    stage.pass(cutNanos + SECOND - stage.scheduler.now());
+    assertThat(leads(leader)).isTrue();
     // The last confirmation is up to 0.5 s older than the cut, and counts for two election timeouts.
     while (leads(leader) && stage.scheduler.now() - cutNanos < SECOND * 7 / 5) {
       int count = responses.size();
@@ -106,7 +108,7 @@ class PipelinedRenewalsTest {
       stage.pass(SECOND / 10);
       assertThat(responses.size() == count + 1 || !leads(leader)).as("an answer to renewal %d", count).isTrue();
     }
-    assertThat(responses.getLast().ttlSeconds()).as("another leader may have begun its TTL").isEqualTo(59L);
+    assertThat(responses.stream().skip(1)).map(Response::ttlSeconds).containsOnly(59L);
 
     assertThat(stage.within(SECOND, () -> !leads(leader))).isTrue();
     int answered = responses.size();
