@@ -137,6 +137,15 @@ class WatchResumeTest {
   }
 
   @Test
+  void anExactClientGetsNoProgressThatItDoesNotNeed() throws Exception {
+    watch(on("quiet").setProgressNotify(true));
+    live.put("other", "1");
+
+    assertThat(leaving()).containsExactly(ResumingClient.values());
+    assertThat(told(false)).containsExactly(GO, GO_BEFORE_3_6);
+  }
+
+  @Test
   void anOldGoClientStaysIfProgressHasSetItBackToItsLastEvent() throws Exception {
     watch(on("k"));
     live.put("k", "1");

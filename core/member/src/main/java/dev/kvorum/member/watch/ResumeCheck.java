@@ -30,9 +30,10 @@ final class ResumeCheck {
       return false;
     }
     long from = client.resumeRevision(watcher);
-    return watcher.progressNotify
-        ? from <= hubRevision
-        : client == ResumingClient.EXACT && from <= view.compactRevision();
+    if (client == ResumingClient.EXACT) { // it may be a proxy, whose clients would get the notification out of turn
+      return from <= view.compactRevision();
+    }
+    return watcher.progressNotify && from <= hubRevision;
   }
 
   /// Whether `watcher` needs a progress notification to resume, even if its application has not asked for one.
