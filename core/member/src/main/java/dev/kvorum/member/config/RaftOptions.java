@@ -9,18 +9,15 @@ import java.util.concurrent.TimeUnit;
 /// @param electionTicks a member campaigns after this many ticks without a message from a leader
 /// @param preVote check that an election can be won before raising the term
 /// @param fastFirstElection skip most of the first election timeout, once peers are reachable
-/// @param limits etcd's limits, except for the bytes in flight
+/// @param limits etcd's limits. A member lowers the bytes in flight to what its memory plan allows
 /// @param leaderPriority among healthy voters that reach as many members, the one with the highest leads
 public record RaftOptions(
     long tickNanos, int electionTicks, boolean preVote, boolean fastFirstElection, RaftConfig.Limits limits,
     long leaderPriority) {
-  /// The memory plan may allow less.
-  private static final long INFLIGHT_BYTES_MAX = 16 << 20;
-
   public static final RaftOptions DEFAULT =
       new RaftOptions(
           TimeUnit.MILLISECONDS.toNanos(100), 10, true, true,
-          RaftConfig.Limits.ETCD.withInflightBytes(INFLIGHT_BYTES_MAX), 0);
+          RaftConfig.Limits.ETCD.withInflightBytes(Long.MAX_VALUE), 0);
 
   public long electionNanos() {
     return electionTicks * tickNanos;

@@ -241,9 +241,10 @@ public final class MemoryPlan {
     return Math.clamp(bytes(Part.REQUESTS) / 4, streamWindowBytes(), (int) (16 * MIB));
   }
 
-  /// The entries that a leader may have on their way to one follower. At least one full message.
+  /// The entries that a leader may have on their way to one follower. At least one full message. A follower
+  /// syncs no more than this at once, so a fixed limit would leave slow disks and long links idle.
   public long inflightBytesMax() {
-    return Math.clamp(bytes(Part.PEERS) / SLOW_FOLLOWERS, MIB, 16 * MIB);
+    return Math.max(bytes(Part.PEERS) / SLOW_FOLLOWERS, MIB);
   }
 
   /// The budget of the peer port, for requests that are still arriving.

@@ -108,6 +108,15 @@ class MemoryPlanTest {
     }
   }
 
+  @Test
+  void onlyMemoryLimitsWhatIsOnItsWayToAFollower() {
+    for (Jvm jvm : jvms) {
+      MemoryPlan plan = jvm.plan();
+      long leastBytes = jvm.limitBytes() >= 4096 * MIB ? 48 * MIB : MIB;
+      assertThat(plan.inflightBytesMax()).as("%s", jvm).isBetween(leastBytes, plan.bytes(Part.PEERS));
+    }
+  }
+
   /// Stored data depends on this limit: a directory that takes writes at a memory limit must go on taking them.
   @Test
   void keysMayTakeAThirdOfTheHeapWhateverElseIsOn() {
