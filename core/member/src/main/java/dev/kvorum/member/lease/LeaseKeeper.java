@@ -180,7 +180,7 @@ public final class LeaseKeeper {
     }
     leadership = inTerm;
     time.start(world.clock().nanos());
-    // The leader before may only seem to have ended, and still renew leases. Clients get as much time as from etcd, too.
+    // A leader that only seems to have ended still renews leases. This also gives clients as much time as etcd does.
     expiry.promote(now(), config.raft().electionNanos() + raftLoop.skippedTimeoutNanos());
     long predecessor = transfers.predecessorIn(inTerm);
     if (predecessor != 0 && expiry.size() > 0) {

@@ -53,10 +53,11 @@ final class TestMember implements AutoCloseable {
     this.port = port;
     this.nanosPerEntry = nanosPerEntry;
     World world = RealWorld.create(2);
+    MemoryBudget memory = new MemoryBudget(100 << 20);
     HttpLinks links =
         new HttpLinks(
             world,
-            new MemoryBudget(100 << 20),
+            memory,
             loops,
             LinkSettings.of(config.advertised().peer()),
             (client, urls, cluster, timeout) -> called(others, urls.getFirst().text()),
@@ -77,7 +78,7 @@ final class TestMember implements AutoCloseable {
         };
     member =
         Member.start(
-            new MemberContext(world, new MemoryBudget(1 << 30), told, lifecycle), config, FirstStart.founding(config));
+            new MemberContext(world, memory, told, lifecycle), config, FirstStart.founding(config));
   }
 
   private static PeerApi called(Map<String, PeerService> others, String url) {
