@@ -26,6 +26,7 @@ final class LocalEnd {
   private final Clock clock;
   private final Executor workers;
   private final MemoryBudget memory;
+  private final long waitingBytesMax;
   private final EtcdMetrics metrics;
   private final Map<String, String> introduction;
   private final AtomicBoolean toldOfRemoval = new AtomicBoolean();
@@ -43,6 +44,7 @@ final class LocalEnd {
     this.clock = clock;
     this.workers = workers;
     this.memory = memory;
+    this.waitingBytesMax = memory.plan().bytes(Part.PEERS);
     this.metrics = metrics;
     this.introduction =
         Map.of(
@@ -89,9 +91,10 @@ final class LocalEnd {
     return (int) Math.min(StreamDecoder.MESSAGE_BYTES_MAX, memory.plan().peerMessageBytesMax());
   }
 
-  /// The messages that may wait for one connection to a peer.
+  /// The messages that may wait for one connection to a peer. It does not shrink with later plans, because Raft's
+  /// limit of the entries in flight does not either, and all of those must fit.
   long waitingBytesMax() {
-    return memory.share(Part.PEERS);
+    return waitingBytesMax;
   }
 
   EtcdMetrics metrics() {
