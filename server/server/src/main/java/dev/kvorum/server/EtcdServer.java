@@ -38,6 +38,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,7 +57,8 @@ public final class EtcdServer {
   /// At a stop, the least time for the running calls. Those that have waited for a lock need it to delete their keys.
   private static final long LAST_CALLS_NANOS = 2 * LAST_TURN_NANOS;
 
-  private static final long TURNS_POLL_MILLIS = 5;
+  /// A stop polls for the end of calls, so that the calls of different event loops share no counter or lock.
+  private static final long POLL_MILLIS = 5;
 
   /// At a stop, how long a client may be silent after its last response before its connection is closed, as in etcd.
   private static final long LAST_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -393,23 +395,26 @@ public final class EtcdServer {
   /// The endless streams end last, so that clients can renew their leases for as long as this member may expire them.
   private void drainClients() throws InterruptedException {
     long deadline = System.nanoTime() + drainNanosMax();
-    serveWhileTurnsWait(deadline - LAST_CALLS_NANOS);
+    // A call that waits for a lock or an election loses its place when it ends. So the member goes on serving all
+    // clients while there are such calls, as etcd does.
+    await(member.turns()::isEmpty, drainNanosMax() - LAST_CALLS_NANOS);
     listeners.clients().refuse();
     listeners.clientHttp().refuse();
     Connections connections = listeners.clients().connections(); // with those of clientHttp
     connections.drain();
-    node.calls().running().awaitNone(Math.min(LAST_TURN_NANOS, drainNanosMax()));
+    BooleanSupplier noCallRuns = () -> node.calls().running().count() == 0;
+    await(noCallRuns, Math.min(LAST_TURN_NANOS, drainNanosMax()));
     member.turns().stop();
-    node.calls().running().awaitNone(deadline - System.nanoTime());
+    await(noCallRuns, deadline - System.nanoTime());
     node.calls().endStreams();
     connections.awaitClosed(LAST_SILENCE_NANOS, Math.max(deadline - System.nanoTime(), LAST_STATUS_NANOS));
   }
 
-  /// A call that waits for a lock or an election loses its place when it ends. So the member goes on serving all
-  /// clients while there are such calls, as etcd does.
-  private void serveWhileTurnsWait(long deadlineNanos) throws InterruptedException {
-    while (!member.turns().isEmpty() && deadlineNanos - System.nanoTime() > 0) {
-      TimeUnit.MILLISECONDS.sleep(TURNS_POLL_MILLIS);
+  /// Waits until `condition` holds, or until the time is over.
+  private static void await(BooleanSupplier condition, long timeoutNanos) throws InterruptedException {
+    long deadline = System.nanoTime() + timeoutNanos;
+    while (!condition.getAsBoolean() && deadline - System.nanoTime() > 0) {
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
   }
 

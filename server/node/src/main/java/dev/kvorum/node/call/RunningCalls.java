@@ -1,13 +1,9 @@
 package dev.kvorum.node.call;
 
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /// Counts the calls for which a stopping server waits: those that are not [endless][RpcMethod#isEndless]. Thread-safe.
 public final class RunningCalls {
-  /// Polling keeps the calls of different event loops from sharing a counter or a lock.
-  private static final long POLL_MILLIS = 5;
-
   private final LongAdder started = new LongAdder();
   private final LongAdder closed = new LongAdder();
 
@@ -28,13 +24,5 @@ public final class RunningCalls {
   public long count() {
     long closedBefore = closed.sum();
     return started.sum() - closedBefore;
-  }
-
-  /// Waits until no call is running, or until the time is over.
-  public void awaitNone(long timeoutNanos) throws InterruptedException {
-    long deadline = System.nanoTime() + timeoutNanos;
-    while (count() > 0 && deadline - System.nanoTime() > 0) {
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-    }
   }
 }
