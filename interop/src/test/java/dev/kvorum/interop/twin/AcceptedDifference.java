@@ -2,6 +2,8 @@ package dev.kvorum.interop.twin;
 
 import dev.kvorum.interop.twin.Activity.Kind;
 import dev.kvorum.interop.twin.Finding.Harm;
+import dev.kvorum.interop.twin.Scenario.Severity;
+import dev.kvorum.interop.twin.Scenario.Target;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Optional;
@@ -12,6 +14,18 @@ enum AcceptedDifference {
     @Override
     boolean covers(Scenario scenario, Finding finding) {
       return finding.activity().kind() == Kind.PROCESS && finding.harm() == Harm.LATER_RECOVERY;
+    }
+  },
+  /// The longest pause equals the default timeout of etcd-java, so any delay after it costs a request.
+  COLD_BACKLOG("JDK 25 cannot store compiled code, so a new process compiles it under its first load.") {
+    @Override
+    boolean covers(Scenario scenario, Finding finding) {
+      return scenario.fault() == Fault.PAUSE
+          && scenario.target() == Target.ALL
+          && scenario.severity() == Severity.HIGH
+          && finding.activity().library() == Library.ETCD_JAVA
+          && finding.harm() == Harm.ERROR
+          && finding.detail().contains("CallOptions deadline exceeded");
     }
   },
   LOST_WRITE_FAILS_EARLY("The application can repeat the write as soon as there is a new leader.") {
@@ -45,6 +59,13 @@ enum AcceptedDifference {
           && finding.harm() == Harm.ERROR
           && scenario.fault() == Fault.STOP
           && finding.detail().matches("(?s)UNAVAILABLE etcdserver: server stopped, on etcd \\[INTERNAL .*]");
+    }
+  },
+  PROXY_KEEPS_THE_CODE("Clients get the same code as at the member, and decide by it whether to repeat a request.") {
+    @Override
+    boolean covers(Scenario scenario, Finding finding) {
+      String sameText = ".*?(etcdserver: .*), on etcd \\[(.*, )?[^,]*(?i:unknown)[^,]*\\1(]|, [A-Z].*)";
+      return scenario.setting().route() == Route.GRPC_PROXY && finding.detail().matches(sameText);
     }
   };
 

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -60,9 +61,13 @@ class AcceptedDifferenceTest {
   }
 
   private static Scenario firstWith(Fault fault) {
+    return first(scenario -> scenario.fault() == fault);
+  }
+
+  private static Scenario first(Predicate<Scenario> condition) {
     return IntStream.iterate(0, number -> number + 1)
         .mapToObj(number -> Scenarios.draw(1, number))
-        .filter(each -> each.fault() == fault)
+        .filter(condition)
         .findFirst()
         .orElseThrow();
   }
@@ -88,6 +93,23 @@ class AcceptedDifferenceTest {
       assertThat(AcceptedDifference.of(firstWith(Fault.STOP), finding).isEmpty()).isEqualTo(errors.isEmpty());
       assertThat(AcceptedDifference.of(firstWith(Fault.CUT), finding)).isEmpty();
     }
+  }
+
+  @Test
+  void theProxyMayKeepTheCodeOnlyOfAnErrorThatEtcdsProxyGivesToo() {
+    assertThat(acceptsUnavailable(Route.GRPC_PROXY, "UNKNOWN: etcdserver: request timed out")).isTrue();
+    assertThat(acceptsUnavailable(Route.GRPC_PROXY, "UNKNOWN: etcdserver: leader changed")).isFalse();
+    assertThat(acceptsUnavailable(Route.GRPC_PROXY, "UNKNOWN: etcdserver: request timed out, possibly")).isFalse();
+    assertThat(acceptsUnavailable(Route.NGINX, "UNKNOWN: etcdserver: request timed out")).isFalse();
+  }
+
+  private static boolean acceptsUnavailable(Route route, String errorOnEtcd) {
+    Activity put = new Activity(Library.JETCD, 1, Kind.PUT);
+    Map<String, String> timeout = Map.of("UNAVAILABLE", "UNAVAILABLE: etcdserver: request timed out");
+    Observation etcd = new Observation(null, 9, 8, Duration.ZERO, Map.of("UNKNOWN", errorOnEtcd));
+    Observation here = new Observation(null, 9, 8, Duration.ZERO, timeout);
+    Finding finding = new Judge(Duration.ZERO).compare(Map.of(put, etcd), Map.of(put, here)).getFirst();
+    return AcceptedDifference.of(first(scenario -> scenario.setting().route() == route), finding).isPresent();
   }
 
   @Test
