@@ -55,7 +55,7 @@ public final class EtcdServer {
   private static final long LAST_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /// At a stop, the least time for the running calls. Those that have waited for a lock need it to delete their keys.
-  private static final long LAST_CALLS_NANOS = 2 * LAST_TURN_NANOS;
+  private static final long LAST_CALLS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// A stop polls for the end of calls, so that the calls of different event loops share no counter or lock.
   private static final long POLL_MILLIS = 5;
@@ -383,7 +383,7 @@ public final class EtcdServer {
 
   /// How long a stop waits for clients and for other members.
   public long waitNanosMax() {
-    return drainNanosMax() + member.config().handOverNanosMax();
+    return drainNanosMax() + LAST_CALLS_NANOS + member.config().handOverNanosMax();
   }
 
   /// How long a stop waits for the calls of clients: the request timeout, as in etcd. The calls of a member that was
@@ -397,15 +397,15 @@ public final class EtcdServer {
     long deadline = System.nanoTime() + drainNanosMax();
     // A call that waits for a lock or an election loses its place when it ends. So the member goes on serving all
     // clients while there are such calls, as etcd does.
-    await(member.turns()::isEmpty, drainNanosMax() - LAST_CALLS_NANOS);
+    await(member.turns()::isEmpty, drainNanosMax());
     listeners.clients().refuse();
     listeners.clientHttp().refuse();
     Connections connections = listeners.clients().connections(); // with those of clientHttp
     connections.drain();
     BooleanSupplier noCallRuns = () -> node.calls().running().count() == 0;
-    await(noCallRuns, Math.min(LAST_TURN_NANOS, drainNanosMax()));
+    await(noCallRuns, Math.min(LAST_TURN_NANOS, deadline - System.nanoTime()));
     member.turns().stop();
-    await(noCallRuns, deadline - System.nanoTime());
+    await(noCallRuns, Math.max(deadline - System.nanoTime(), Math.min(LAST_CALLS_NANOS, drainNanosMax())));
     node.calls().endStreams();
     connections.awaitClosed(LAST_SILENCE_NANOS, Math.max(deadline - System.nanoTime(), LAST_STATUS_NANOS));
   }

@@ -226,8 +226,10 @@ class StopTest {
     awaitRunning(2);
     Await.until("a call waits", () -> !server.member().turns().isEmpty());
 
+    long startNanos = System.nanoTime();
     server.stop();
 
+    assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofSeconds(6));
     for (var call : List.of(waiter, candidate)) {
       // grpc-java repeats a refused stream by itself, on a new connection
       assertThatThrownBy(call::get).hasMessageContaining("UNAVAILABLE").hasRootCauseInstanceOf(ConnectException.class);
