@@ -10,6 +10,9 @@ import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.testing.Await;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,8 +35,7 @@ class SlowApplyTest {
   }
 
   @Test
-  void leasesAreRevokedWhileOtherWritesAreTurnedAway() throws Exception {
-    // With fair admission, only the proposals of an etcd member can get so far ahead of the apply loop.
+  void withoutFairAdmissionLeasesAreRevokedWhileOtherWritesAreRefused() throws Exception {
     MemberConfig config =
         LiveMember.config(directory)
             .withLeases(leases -> leases.withRevokeFirst(true))
@@ -53,6 +55,27 @@ class SlowApplyTest {
         var _ = LiveMember.call(reply -> member.leases().revoke(revoke, Caller.LOCAL, reply));
       }
       Await.until("the lease's key is gone", () -> keys(member) == 1);
+    }
+  }
+
+  @Test
+  void aWriteWaitsBehindTheEntriesOfClientsThatHaveLeft() throws Exception {
+    try (LiveMember live = LiveMember.start(LiveMember.config(directory))) {
+      Member member = live.member;
+      CompletableFuture<?> last;
+      try (var _ = new HeldApplyLoop(member)) {
+        long before = member.committedIndex();
+        List<CompletableFuture<?>> earlier = new ArrayList<>();
+        for (int i = 0; i < 2 * LAG_MAX; i++) {
+          earlier.add(live.putSoon("k", "v"));
+        }
+        Await.until("applying lags", () -> member.committedIndex() - before >= 2 * LAG_MAX);
+        Await.slowly("the earlier writes time out", () -> earlier.stream().allMatch(CompletableFuture::isDone));
+
+        last = live.putSoon("last", "v");
+      }
+      last.get();
+      assertThat(keys(member)).isEqualTo(2);
     }
   }
 

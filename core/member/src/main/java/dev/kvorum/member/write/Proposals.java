@@ -28,8 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The way into the log: checks that the member keeps up, encodes a request, and gives it to the [WritePipeline]. Any
-/// thread.
+/// The way into the log: checks and encodes a request, and gives it to the [WritePipeline]. Any thread.
 ///
 /// @param applyLag the number of entries that are committed and not applied
 public record Proposals(
@@ -106,13 +105,12 @@ public record Proposals(
         });
   }
 
-  /// With fair admission, this member's own unanswered writes do not count: the memory budget bounds them, and a quiet
-  /// client must not be refused for another client's burst.
+  /// etcd's rule. Fair admission does not need it, because a write waits while unapplied entries fill their memory. A
+  /// quiet client would be refused for another client's burst.
   private boolean lagsTooFar(Request request) {
     long lagMax =
         config.leases().revokeFirst() && request instanceof Request.LeaseRevoke ? 2 * APPLY_LAG_MAX : APPLY_LAG_MAX;
-    long excess = applyLag.getAsLong() - lagMax;
-    return excess > 0 && (!fairness.isEnabled() || excess > pipeline.unansweredCount());
+    return !fairness.isEnabled() && applyLag.getAsLong() > lagMax;
   }
 
   private static @Nullable EtcdError refusal(AuthView users, Request toNobody) {

@@ -21,7 +21,7 @@ public record FeatureGates(Map<String, Boolean> asked, Map<String, Boolean> on) 
     LeaseCheckpointPersist("ALPHA", false, "Always store the remaining TTLs in the database. Needs LeaseCheckpoint."),
     SetMemberLocalAddr("ALPHA", false, "Connect to peers from an IP address of --initial-advertise-peer-urls."),
     FastLeaseKeepAlive("BETA", true, "Without effect: Kvorum has one implementation of lease renewals."),
-    PriorityRequest("ALPHA", false, "Under overload, refuse lease revocations later than other writes."),
+    PriorityRequest("ALPHA", false, "Without fair admission, refuse lease revocations later than other writes."),
     AllAlpha("ALPHA", false, "Sets all ALPHA gates that are not named."),
     AllBeta("BETA", false, "Sets all BETA gates that are not named.");
 
