@@ -4,9 +4,11 @@ import dev.kvorum.interop.twin.Activity.Kind;
 import dev.kvorum.interop.twin.Finding.Harm;
 import dev.kvorum.interop.twin.Scenario.Severity;
 import dev.kvorum.interop.twin.Scenario.Target;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// Findings that are intended. `docs/operating/differences.md` has a row with the name and the reason of each.
 enum AcceptedDifference {
@@ -24,15 +26,15 @@ enum AcceptedDifference {
           && scenario.target() == Target.ALL
           && scenario.severity() == Severity.HIGH
           && finding.activity().library() == Library.ETCD_JAVA
-          && finding.harm() == Harm.ERROR
-          && finding.detail().contains("CallOptions deadline exceeded");
+          && finding.error().text().contains("CallOptions deadline exceeded")
+          && finding.error().laterBy().compareTo(Duration.ofSeconds(1)) < 0;
     }
   },
   LOST_WRITE_FAILS_EARLY("The application can repeat the write as soon as there is a new leader.") {
     @Override
     boolean covers(Scenario scenario, Finding finding) {
       return finding.activity().kind() == Kind.PUT
-          && finding.detail().matches("Unavailable [^;]*previous leader failure, on etcd \\[DeadlineExceeded [^,]*]");
+          && finding.error().replacesOnly("Unavailable .*previous leader failure", "DeadlineExceeded .*");
     }
   },
   WRITE_WAITS_FOR_A_LEADER("The write is kept for the next leader, and is not sent to the lost one.") {
@@ -40,7 +42,7 @@ enum AcceptedDifference {
     boolean covers(Scenario scenario, Finding finding) {
       return finding.activity().kind() == Kind.PUT
           && (scenario.fault() == Fault.CUT || scenario.fault().restarts())
-          && finding.detail().matches("[^,]*context deadline exceeded, on etcd \\[[^,]*etcdserver: request timed out]");
+          && finding.error().replacesOnly(".*context deadline exceeded", ".*etcdserver: request timed out");
     }
   },
   QUICKER_STOP_CHANGES_A_TIMEOUT("The write times out on both servers, after the same time.") {
@@ -49,23 +51,23 @@ enum AcceptedDifference {
       return finding.activity().kind() == Kind.PUT
           && scenario.fault() == Fault.STOP
           && scenario.load() == Load.LATE
-          && finding.detail().matches(".*etcdserver: request timed out.*, on etcd \\[.*context deadline exceeded.*]");
+          && finding.error().replaces(".*etcdserver: request timed out.*", ".*context deadline exceeded.*");
     }
   },
   STOP_ENDS_STREAMS_WITH_A_STATUS("Clients open a stream again after `Unavailable`.") {
     @Override
     boolean covers(Scenario scenario, Finding finding) {
       return (finding.activity().kind() == Kind.WATCH || renews(finding))
-          && finding.harm() == Harm.ERROR
           && scenario.fault() == Fault.STOP
-          && finding.detail().matches("(?s)UNAVAILABLE etcdserver: server stopped, on etcd \\[INTERNAL .*]");
+          && finding.error().replaces("UNAVAILABLE etcdserver: server stopped", "(?s)INTERNAL .*");
     }
   },
   PROXY_KEEPS_THE_CODE("Clients get the same code as at the member, and decide by it whether to repeat a request.") {
     @Override
     boolean covers(Scenario scenario, Finding finding) {
-      String sameText = ".*?(etcdserver: .*), on etcd \\[(.*, )?[^,]*(?i:unknown)[^,]*\\1(]|, [A-Z].*)";
-      return scenario.setting().route() == Route.GRPC_PROXY && finding.detail().matches(sameText);
+      String withoutCode = finding.error().text().replaceFirst(".*?etcdserver: ", "etcdserver: ");
+      return scenario.setting().route() == Route.GRPC_PROXY
+          && finding.error().replaces(".*etcdserver: .*", ".*(?i:unknown).*" + Pattern.quote(withoutCode));
     }
   };
 

@@ -1,10 +1,13 @@
 package dev.kvorum.interop.twin;
 
 import static dev.kvorum.testing.Arguments.word;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.interop.twin.Activity.Kind;
 import dev.kvorum.interop.twin.Finding.Harm;
+import dev.kvorum.interop.twin.Scenario.Severity;
+import dev.kvorum.interop.twin.Scenario.Target;
 import dev.kvorum.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +20,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class AcceptedDifferenceTest {
+  private static final Activity PUT = new Activity(Library.GO, 1, Kind.PUT);
+  private static final String DEADLINE = "DeadlineExceeded context deadline exceeded";
+  private static final String TIMEOUT = "Unavailable etcdserver: request timed out";
+
   @Test
   void theManualHasTheSameRows() throws IOException {
     List<String> rows =
@@ -35,81 +42,53 @@ class AcceptedDifferenceTest {
   void noLibraryMayHearThatAMemberHasEndedItsStream() {
     String text = "UNAVAILABLE etcdserver: this member cannot reach a leader";
     for (Library library : Library.values()) {
-      Finding finding = new Finding(new Activity(library, 1, Kind.WATCH), Harm.ERROR, text);
-      assertThat(AcceptedDifference.of(Scenarios.draw(1, 0), finding)).isEmpty();
+      assertThat(accepts(Scenarios.draw(1, 0), new Activity(library, 1, Kind.WATCH), text)).isFalse();
     }
   }
 
   @Test
   void aWriteMayFailEarlyOnlyIfWritesTimeOutOnEtcd() {
-    Activity put = new Activity(Library.GO, 1, Kind.PUT);
     String early = "Unavailable etcdserver: request timed out, possibly due to previous leader failure";
-    Map<String, String> timeout = Map.of("DeadlineExceeded", "DeadlineExceeded context deadline exceeded");
-    for (Map<String, String> errors : List.of(Map.<String, String>of(), timeout)) {
-      Observation etcd = new Observation(null, 9, 9 - errors.size(), Duration.ZERO, errors);
-      Observation here = new Observation(null, 9, 8, Duration.ZERO, Map.of("Unavailable", early));
-      Finding finding = new Judge(Duration.ZERO).compare(Map.of(put, etcd), Map.of(put, here)).getFirst();
-      assertThat(AcceptedDifference.of(Scenarios.draw(1, 0), finding).isEmpty()).isEqualTo(errors.isEmpty());
-    }
+    assertThat(accepts(Scenarios.draw(1, 0), PUT, early, DEADLINE)).isTrue();
+    assertThat(accepts(Scenarios.draw(1, 0), PUT, early)).isFalse();
   }
 
   @Test
   void aWriteMayWaitInVainForALeaderOnlyIfWritesTimeOutOnEtcd() {
-    assertThat(acceptsDeadline(Fault.CUT, "Unavailable etcdserver: request timed out")).isTrue();
-    assertThat(acceptsDeadline(Fault.CUT, "Unavailable etcdserver: no leader")).isFalse();
-    assertThat(acceptsDeadline(Fault.NONE, "Unavailable etcdserver: request timed out")).isFalse();
-  }
-
-  private static Scenario firstWith(Fault fault) {
-    return first(scenario -> scenario.fault() == fault);
-  }
-
-  private static Scenario first(Predicate<Scenario> condition) {
-    return IntStream.iterate(0, number -> number + 1)
-        .mapToObj(number -> Scenarios.draw(1, number))
-        .filter(condition)
-        .findFirst()
-        .orElseThrow();
-  }
-
-  private static boolean acceptsDeadline(Fault fault, String errorOnEtcd) {
-    Activity put = new Activity(Library.GO, 1, Kind.PUT);
-    String deadline = "DeadlineExceeded context deadline exceeded";
-    Observation etcd = new Observation(null, 9, 8, Duration.ZERO, Map.of("Unavailable", errorOnEtcd));
-    Observation here = new Observation(null, 9, 8, Duration.ZERO, Map.of("DeadlineExceeded", deadline));
-    Finding finding = new Judge(Duration.ZERO).compare(Map.of(put, etcd), Map.of(put, here)).getFirst();
-    return AcceptedDifference.of(firstWith(fault), finding).isPresent();
+    assertThat(accepts(firstWith(Fault.CUT), PUT, DEADLINE, TIMEOUT)).isTrue();
+    assertThat(accepts(firstWith(Fault.CUT), PUT, DEADLINE, "Unavailable etcdserver: no leader")).isFalse();
+    assertThat(accepts(firstWith(Fault.NONE), PUT, DEADLINE, TIMEOUT)).isFalse();
   }
 
   @Test
   void aStopMayEndAWatchWithAStatusOnlyIfItFailsOnEtcd() {
     Activity watch = new Activity(Library.JETCD, 1, Kind.WATCH);
-    Map<String, String> stopped = Map.of("UNAVAILABLE", "UNAVAILABLE etcdserver: server stopped");
-    Map<String, String> cut = Map.of("INTERNAL", "INTERNAL Received unexpected EOS on empty DATA frame from server");
-    for (Map<String, String> errors : List.of(Map.<String, String>of(), cut)) {
-      Observation etcd = new Observation(null, 1, 1, Duration.ZERO, errors);
-      Observation here = new Observation(null, 1, 1, Duration.ZERO, stopped);
-      Finding finding = new Judge(Duration.ZERO).compare(Map.of(watch, etcd), Map.of(watch, here)).getFirst();
-      assertThat(AcceptedDifference.of(firstWith(Fault.STOP), finding).isEmpty()).isEqualTo(errors.isEmpty());
-      assertThat(AcceptedDifference.of(firstWith(Fault.CUT), finding)).isEmpty();
-    }
+    String stopped = "UNAVAILABLE etcdserver: server stopped";
+    String cut = "INTERNAL Received unexpected EOS on empty DATA frame from server";
+    assertThat(accepts(firstWith(Fault.STOP), watch, stopped, cut)).isTrue();
+    assertThat(accepts(firstWith(Fault.STOP), watch, stopped)).isFalse();
+    assertThat(accepts(firstWith(Fault.CUT), watch, stopped, cut)).isFalse();
   }
 
   @Test
   void theProxyMayKeepTheCodeOnlyOfAnErrorThatEtcdsProxyGivesToo() {
-    assertThat(acceptsUnavailable(Route.GRPC_PROXY, "UNKNOWN: etcdserver: request timed out")).isTrue();
-    assertThat(acceptsUnavailable(Route.GRPC_PROXY, "UNKNOWN: etcdserver: leader changed")).isFalse();
-    assertThat(acceptsUnavailable(Route.GRPC_PROXY, "UNKNOWN: etcdserver: request timed out, possibly")).isFalse();
-    assertThat(acceptsUnavailable(Route.NGINX, "UNKNOWN: etcdserver: request timed out")).isFalse();
+    Scenario proxied = first(scenario -> scenario.setting().route() == Route.GRPC_PROXY);
+    Scenario other = first(scenario -> scenario.setting().route() == Route.NGINX);
+    assertThat(accepts(proxied, PUT, TIMEOUT, "UNKNOWN: etcdserver: request timed out")).isTrue();
+    assertThat(accepts(proxied, PUT, TIMEOUT, "UNKNOWN: etcdserver: leader changed")).isFalse();
+    assertThat(accepts(proxied, PUT, TIMEOUT, "UNKNOWN: etcdserver: request timed out, possibly")).isFalse();
+    assertThat(accepts(other, PUT, TIMEOUT, "UNKNOWN: etcdserver: request timed out")).isFalse();
   }
 
-  private static boolean acceptsUnavailable(Route route, String errorOnEtcd) {
-    Activity put = new Activity(Library.JETCD, 1, Kind.PUT);
-    Map<String, String> timeout = Map.of("UNAVAILABLE", "UNAVAILABLE: etcdserver: request timed out");
-    Observation etcd = new Observation(null, 9, 8, Duration.ZERO, Map.of("UNKNOWN", errorOnEtcd));
-    Observation here = new Observation(null, 9, 8, Duration.ZERO, timeout);
-    Finding finding = new Judge(Duration.ZERO).compare(Map.of(put, etcd), Map.of(put, here)).getFirst();
-    return AcceptedDifference.of(first(scenario -> scenario.setting().route() == route), finding).isPresent();
+  @Test
+  void aBacklogMayCostADeadlineOnlyIfItIsAnsweredWithinASecondOfEtcd() {
+    Scenario pause =
+        first(one -> one.fault() == Fault.PAUSE && one.target() == Target.ALL && one.severity() == Severity.HIGH);
+    Activity put = new Activity(Library.ETCD_JAVA, 1, Kind.PUT);
+    String deadline = "DEADLINE_EXCEEDED CallOptions deadline exceeded after 9.9s";
+    assertThat(accepts(pause, put, Duration.ofMillis(300), deadline)).isTrue();
+    assertThat(accepts(pause, put, Duration.ofSeconds(1), deadline)).isFalse();
+    assertThat(accepts(firstWith(Fault.CUT), put, Duration.ofMillis(300), deadline)).isFalse();
   }
 
   @Test
@@ -125,5 +104,33 @@ class AcceptedDifferenceTest {
         }
       }
     }
+  }
+
+  private static Scenario firstWith(Fault fault) {
+    return first(scenario -> scenario.fault() == fault);
+  }
+
+  private static Scenario first(Predicate<Scenario> condition) {
+    return IntStream.iterate(0, number -> number + 1)
+        .mapToObj(number -> Scenarios.draw(1, number))
+        .filter(condition)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static boolean accepts(Scenario scenario, Activity activity, String error, String... onEtcd) {
+    return accepts(scenario, activity, Duration.ZERO, error, onEtcd);
+  }
+
+  private static boolean accepts(
+      Scenario scenario, Activity activity, Duration laterBy, String error, String... onEtcd) {
+    Map<Activity, Observation> etcd = Map.of(activity, failed(Duration.ZERO, onEtcd));
+    Finding finding = new Judge(scenario).compare(etcd, Map.of(activity, failed(laterBy, error))).getFirst();
+    return AcceptedDifference.of(scenario, finding).isPresent();
+  }
+
+  /// Each error is of its own class.
+  private static Observation failed(Duration outage, String... errors) {
+    return new Observation(null, 9, 8, outage, Arrays.stream(errors).collect(toMap(text -> text, text -> text)));
   }
 }

@@ -4,8 +4,8 @@ import static dev.kvorum.testing.Arguments.word;
 
 /// One way in which an activity has fared worse on one twin than on the other, in one play.
 ///
-/// @param errorClass empty unless the harm is an error. Two classes of error are two harms
-record Finding(Activity activity, Harm harm, String errorClass, String detail) {
+/// @param error two classes of error are two harms
+record Finding(Activity activity, Harm harm, String detail, NewError error) {
   enum Harm {
     LOST,
     ERROR,
@@ -17,7 +17,11 @@ record Finding(Activity activity, Harm harm, String errorClass, String detail) {
   }
 
   Finding(Activity activity, Harm harm, String detail) {
-    this(activity, harm, "", detail);
+    this(activity, harm, detail, NewError.NONE);
+  }
+
+  Finding(Activity activity, NewError error) {
+    this(activity, Harm.ERROR, error.text() + ", on etcd " + error.onEtcd(), error);
   }
 
   boolean repeats(Finding other) {
@@ -29,7 +33,7 @@ record Finding(Activity activity, Harm harm, String errorClass, String detail) {
     return activity.library() == other.activity.library()
         && activity.kind() == other.activity.kind()
         && harm == other.harm
-        && errorClass.equals(other.errorClass);
+        && error.errorClass().equals(other.error.errorClass());
   }
 
   /// Such as `watch lost`.

@@ -3,8 +3,8 @@ package dev.kvorum.interop.twin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.interop.twin.Activity.Kind;
-import dev.kvorum.interop.twin.Finding.Harm;
 import dev.kvorum.interop.twin.Frequencies.Count;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +13,7 @@ class FrequenciesTest {
   private static final List<Finding> NONE = List.of();
 
   private static Finding error(Library library, int member, String errorClass) {
-    return new Finding(new Activity(library, member, Kind.PUT), Harm.ERROR, errorClass, "");
+    return new Finding(new Activity(library, member, Kind.PUT), new NewError(errorClass, "", List.of(), Duration.ZERO));
   }
 
   /// Who has the harm: `s` the server, `e` etcd, `b` both, and `-` neither.
@@ -80,8 +80,8 @@ class FrequenciesTest {
     List<Finding> others =
         List.of(
             error(Library.GO, 1, "DeadlineExceeded"),
-            error(Library.GO, 2, HARM.errorClass()),
-            error(Library.JETCD, 1, HARM.errorClass()));
+            error(Library.GO, 2, HARM.error().errorClass()),
+            error(Library.JETCD, 1, HARM.error().errorClass()));
     assertThat(repeat(new Comparison(List.of(HARM), others, others)).clear()).containsExactly(new Count(HARM, 6, 0, 6));
   }
 

@@ -111,13 +111,15 @@ record Judge(Duration outageMargin) {
       return List.of(new Finding(activity, Harm.LOST, here.loss()));
     }
     List<Finding> findings = new ArrayList<>();
-    String onEtcd = ", on etcd " + new TreeSet<>(etcd.errors().values());
-    newErrors.forEach((errorClass, text) -> findings.add(new Finding(activity, Harm.ERROR, errorClass, text + onEtcd)));
+    List<String> onEtcd = List.copyOf(new TreeSet<>(etcd.errors().values()));
+    Duration laterBy = here.outage().minus(etcdOutage);
+    newErrors.forEach(
+        (errorClass, text) -> findings.add(new Finding(activity, new NewError(errorClass, text, onEtcd, laterBy))));
     if (here.unserved() - etcd.unserved() > Math.max(UNSERVED_MARGIN, UNSERVED_SHARE * here.sent())) {
       String detail = "%d of %d, on etcd %d of %d".formatted(here.served(), here.sent(), etcd.served(), etcd.sent());
       findings.add(new Finding(activity, Harm.FEWER_SERVED, detail));
     }
-    if (here.outage().compareTo(etcdOutage.plus(outageMargin)) > 0) {
+    if (laterBy.compareTo(outageMargin) > 0) {
       String detail = "%d ms, on etcd %d ms".formatted(here.outage().toMillis(), etcdOutage.toMillis());
       findings.add(new Finding(activity, Harm.LATER_RECOVERY, detail));
     }

@@ -137,7 +137,9 @@ class JudgeTest {
   @Test
   void eachClassOfErrorIsAFindingOfItsOwn() {
     Observation two = recorded("error Unavailable no leader", "error ResourceExhausted busy").observe(null);
-    assertThat(findings(WELL, two)).map(Finding::errorClass).containsExactly("ResourceExhausted", "Unavailable");
+    assertThat(findings(WELL, two))
+        .map(finding -> finding.error().errorClass())
+        .containsExactly("ResourceExhausted", "Unavailable");
   }
 
   @Test
