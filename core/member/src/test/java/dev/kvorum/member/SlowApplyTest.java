@@ -16,7 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A member that applies more slowly than it should.
+/// A member that applies more slowly than it should. Its clock stands still, because after a pause of the JVM a member
+/// proposes nothing until it has applied its entries.
 class SlowApplyTest {
   private static final int LAG_MAX = 5_000;
   private static final long LEASE = 7;
@@ -40,7 +41,7 @@ class SlowApplyTest {
         LiveMember.config(directory)
             .withLeases(leases -> leases.withRevokeFirst(true))
             .withRequests(requests -> requests.withFair(false));
-    try (LiveMember live = LiveMember.start(config)) {
+    try (LiveMember live = LiveMember.start(config, new HeldClock())) {
       Member member = live.member;
       live.grant(LEASE, 3_600);
       live.put("leased", "v", LEASE);
@@ -60,9 +61,10 @@ class SlowApplyTest {
 
   @Test
   void aWriteWaitsBehindTheEntriesOfClientsThatHaveLeft() throws Exception {
-    try (LiveMember live = LiveMember.start(LiveMember.config(directory))) {
+    SteppedClock clock = new SteppedClock(0);
+    try (LiveMember live = LiveMember.start(LiveMember.config(directory), clock)) {
       Member member = live.member;
-      CompletableFuture<?> last;
+      CompletableFuture<byte[]> last;
       try (var _ = new HeldApplyLoop(member)) {
         long before = member.committedIndex();
         List<CompletableFuture<?>> earlier = new ArrayList<>();
@@ -70,11 +72,12 @@ class SlowApplyTest {
           earlier.add(live.putSoon("k", "v"));
         }
         Await.until("applying lags", () -> member.committedIndex() - before >= 2 * LAG_MAX);
-        Await.slowly("the earlier writes time out", () -> earlier.stream().allMatch(CompletableFuture::isDone));
+        clock.advance(member.config().requestTimeoutNanos());
+        Await.until("the earlier writes time out", () -> earlier.stream().allMatch(CompletableFuture::isDone));
 
         last = live.putSoon("last", "v");
       }
-      last.get();
+      LiveMember.await(last);
       assertThat(keys(member)).isEqualTo(2);
     }
   }
