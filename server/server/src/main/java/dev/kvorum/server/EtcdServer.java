@@ -383,7 +383,7 @@ public final class EtcdServer {
 
   /// How long a stop waits for clients and for other members.
   public long waitNanosMax() {
-    return drainNanosMax() + LAST_CALLS_NANOS + member.config().handOverNanosMax();
+    return drainNanosMax() + lastCallsNanos() + member.config().handOverNanosMax();
   }
 
   /// How long a stop waits for the calls of clients: the request timeout, as in etcd. The calls of a member that was
@@ -392,12 +392,16 @@ public final class EtcdServer {
     return node.isClosed() || whenRemoved().isDone() ? 0 : member.config().requestTimeoutNanos();
   }
 
+  private long lastCallsNanos() {
+    return Math.min(LAST_CALLS_NANOS, drainNanosMax());
+  }
+
   /// The endless streams end last, so that clients can renew their leases for as long as this member may expire them.
   private void drainClients() throws InterruptedException {
     long deadline = System.nanoTime() + drainNanosMax();
     // A call that waits for a lock or an election loses its place when it ends. So the member goes on serving all
     // clients while there are such calls, as etcd does.
-    await(member.turns()::isEmpty, drainNanosMax());
+    await(member.turns()::isEmpty, deadline - System.nanoTime());
     listeners.clients().refuse();
     listeners.clientHttp().refuse();
     Connections connections = listeners.clients().connections(); // with those of clientHttp
@@ -405,7 +409,7 @@ public final class EtcdServer {
     BooleanSupplier noCallRuns = () -> node.calls().running().count() == 0;
     await(noCallRuns, Math.min(LAST_TURN_NANOS, deadline - System.nanoTime()));
     member.turns().stop();
-    await(noCallRuns, Math.max(deadline - System.nanoTime(), Math.min(LAST_CALLS_NANOS, drainNanosMax())));
+    await(noCallRuns, Math.max(deadline - System.nanoTime(), lastCallsNanos()));
     node.calls().endStreams();
     connections.awaitClosed(LAST_SILENCE_NANOS, Math.max(deadline - System.nanoTime(), LAST_STATUS_NANOS));
   }
