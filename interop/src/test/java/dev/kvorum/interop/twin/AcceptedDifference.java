@@ -30,6 +30,18 @@ enum AcceptedDifference {
           && finding.error().laterBy().compareTo(Duration.ofSeconds(1)) < 0;
     }
   },
+  /// etcd-java repeats a put after a refused attempt to connect, but not after one that was reset.
+  SLOWER_EXIT("Linux closes the port of a killed process last, and interrupts the longer exit of a JVM more often.") {
+    @Override
+    boolean covers(Scenario scenario, Finding finding) {
+      return scenario.fault() == Fault.KILL
+          && scenario.setting().route() == Route.DIRECT
+          && scenario.members().contains(finding.activity().member())
+          && finding.activity().library() == Library.ETCD_JAVA
+          && finding.activity().kind() == Kind.PUT
+          && finding.error().text().endsWith("io exception: Connection reset");
+    }
+  },
   LOST_WRITE_FAILS_EARLY("The application can repeat the write as soon as there is a new leader.") {
     @Override
     boolean covers(Scenario scenario, Finding finding) {

@@ -92,6 +92,19 @@ class AcceptedDifferenceTest {
   }
 
   @Test
+  void aConnectionMayBeResetOnlyAtAKilledMember() {
+    Scenario kill =
+        first(one -> one.fault() == Fault.KILL && one.members().size() == 1 && one.setting().route() == Route.DIRECT);
+    int killed = kill.members().getFirst();
+    Activity there = new Activity(Library.ETCD_JAVA, killed, Kind.PUT);
+    Activity elsewhere = new Activity(Library.ETCD_JAVA, (killed + 1) % FaultyCluster.MEMBERS, Kind.PUT);
+    String reset = "UNAVAILABLE UNAVAILABLE: io exception: Connection reset";
+    assertThat(accepts(kill, there, reset)).isTrue();
+    assertThat(accepts(kill, elsewhere, reset)).isFalse();
+    assertThat(accepts(firstWith(Fault.STOP), there, reset)).isFalse();
+  }
+
+  @Test
   void noRowAcceptsALostWatchOrFewerServedPuts() {
     for (int number = 0; number < 4 * Scenarios.PAIRS; number++) {
       Scenario scenario = Scenarios.draw(1, number);
