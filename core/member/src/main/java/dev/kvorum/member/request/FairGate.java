@@ -72,9 +72,14 @@ public final class FairGate<T extends Ticket> {
       return false;
     }
     long size = Math.ceilDiv(capacity.getAsLong(), RESERVE_PARTS);
+    long ofConnection = reserve.ofConnection(ticket.client);
+    long connectionMax = Math.ceilDiv(size, RESERVE_PARTS_OF_CONNECTION);
+    // A connection's first request may exceed its client's part, because other programs can have the same address.
+    long clientMax =
+        Math.max(Math.ceilDiv(size, RESERVE_PARTS_OF_CLIENT), ofConnection == 0 ? size - connectionMax : 0);
     return reserve.total() + ticket.size <= size
-        && reserve.ofClient(ticket.client) + ticket.size <= Math.ceilDiv(size, RESERVE_PARTS_OF_CLIENT)
-        && reserve.ofConnection(ticket.client) + ticket.size <= Math.ceilDiv(size, RESERVE_PARTS_OF_CONNECTION);
+        && reserve.ofClient(ticket.client) + ticket.size <= clientMax
+        && ofConnection + ticket.size <= connectionMax;
   }
 
   /// Adds a request to the queue, or refuses it if its client has its share of the queue while memory is short.

@@ -58,6 +58,24 @@ class FairSlotsTest {
   }
 
   @Test
+  void busyConnectionsLeaveAPartOfTheReserveToTheirOwnClientAndToOthers() {
+    slots = new FairSlots(fairness, Resource.MEMORY, () -> 400, 10_000);
+    for (int port = 10; port < 30; port++) {
+      submit(caller("10.0.0.1:" + port), "noisy", 100);
+    }
+    begun.clear();
+
+    submit(SAME_HOST, "same host", 1);
+    assertThat(begun).containsExactly("same host");
+
+    for (int port = 100; port < 1_000; port++) {
+      submit(caller("10.0.0.1:" + port), "noisy", 1);
+    }
+    submit(QUIET, "quiet", 1);
+    assertThat(begun).endsWith("quiet");
+  }
+
+  @Test
   void withoutPressureTheQueueHasNoLimit() {
     submit(NOISY, "noisy", 1_000);
 
