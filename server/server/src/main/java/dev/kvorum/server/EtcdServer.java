@@ -399,11 +399,12 @@ public final class EtcdServer {
   /// The endless streams end last, so that clients can renew their leases for as long as this member may expire them.
   private void drainClients() throws InterruptedException {
     long deadline = System.nanoTime() + drainNanosMax();
-    // A call that waits for a lock or an election loses its place when it ends. So the member goes on serving all
-    // clients while there are such calls, as etcd does.
-    await(member.turns()::isEmpty, deadline - System.nanoTime());
+    // The ports close first, so that a balancer chooses another member for the streams that end later.
     listeners.clients().refuse();
     listeners.clientHttp().refuse();
+    // A call that waits for a lock or an election loses its place when it ends. So the member goes on serving its open
+    // connections while there are such calls, as etcd does.
+    await(member.turns()::isEmpty, deadline - System.nanoTime());
     Connections connections = listeners.clients().connections(); // with those of clientHttp
     connections.drain();
     BooleanSupplier noCallRuns = () -> node.calls().running().count() == 0;

@@ -33,8 +33,10 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.BlockingClientCall;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -91,6 +93,14 @@ class StopTest {
       assertThat(idle.read(12)).isEqualTo("HTTP/1.1 200");
       stopping.start();
       idle.readAll();
+    }
+  }
+
+  private boolean refusesConnections() {
+    try (var _ = new Socket(address.getAddress(), address.getPort())) {
+      return false;
+    } catch (IOException e) {
+      return true;
     }
   }
 
@@ -200,7 +210,7 @@ class StopTest {
   }
 
   @Test
-  void theMemberServesUntilAWaitingCallHasItsLock() throws Exception {
+  void openConnectionsAreServedUntilAWaitingCallHasItsLock() throws Exception {
     LockRequest lock = LockRequest.newBuilder().setName(KEY).build();
     ByteString held = LockGrpc.newBlockingStub(channel).lock(lock).getKey();
     var waiter = LockGrpc.newFutureStub(channel).lock(lock);
@@ -208,6 +218,7 @@ class StopTest {
 
     stopping.start();
     assertThat(stopping.join(Duration.ofSeconds(1))).as("has stopped").isFalse();
+    Await.until("a balancer's check would fail", this::refusesConnections);
     LockGrpc.newBlockingStub(channel).unlock(UnlockRequest.newBuilder().setKey(held).build());
 
     assertThat(waiter.get().getKey()).isNotEqualTo(held);
