@@ -47,6 +47,9 @@ import org.slf4j.LoggerFactory;
 /// answer for leases it has never heard of. (etcd's makes sure only after its raft has not ticked for a while.) Expired
 /// leases are revoked through the log, a bounded number at a time.
 ///
+/// Behind a slow disk, a confirmation can take seconds. So a renewal is judged by the time of its arrival, and a scan
+/// by the time at which it began.
+///
 /// The same round shows that renewals can be taken. It is therefore asked for at each scan while there are leases, and
 /// [LeaseClock] leaves out the time in which none came back, or in which the log was stalled.
 ///
@@ -312,7 +315,8 @@ public final class LeaseKeeper {
   ///
   /// @param ttlSeconds for each lease its TTL, 0 if it is gone, or [#EXPIRED]
   void renew(List<Long> ids, Reply<List<Long>> ttlSeconds) {
-    whenPrimary(Caller.member(homeFor(ids.size())), () -> renewNow(ids, ttlSeconds), ttlSeconds::refuse);
+    long arrivedNanos = world.clock().nanos();
+    whenPrimary(Caller.member(homeFor(ids.size())), () -> renewNow(ids, arrivedNanos, ttlSeconds), ttlSeconds::refuse);
   }
 
   /// Whether the last confirmation was more than an election timeout old at `nanos`. Raft can then depose this leader.
@@ -346,14 +350,14 @@ public final class LeaseKeeper {
     return ttlSeconds;
   }
 
-  private void renewNow(List<Long> ids, Reply<List<Long>> reply) {
+  private void renewNow(List<Long> ids, long arrivedNanos, Reply<List<Long>> reply) {
     world.failpoints().reach(Failpoint.BEFORE_CHECKPOINT_IN_LEASE_RENEW);
     long nowNanos = now();
     List<Long> ttlSeconds = new ArrayList<>(ids.size());
     List<Request.LeaseCheckpoint.Remaining> cleared = new ArrayList<>();
     int renewedCount = 0;
     for (long id : ids) {
-      switch (expiry.renew(id, nowNanos)) {
+      switch (expiry.renew(id, time.at(arrivedNanos), nowNanos)) {
         case Renewal.Renewed renewed -> {
           renewedCount++;
           ttlSeconds.add(renewed.ttlSeconds());
@@ -398,8 +402,9 @@ public final class LeaseKeeper {
     if (!expiry.isPrimary() || expiry.size() == 0) {
       return;
     }
+    long begunNanos = world.clock().nanos();
     // what was committed by now is applied then: a lease granted anew under the same id is not taken for the old one
-    confirm(Caller.member(applyLoop.loop()), this::revokeExpired, why -> {});
+    confirm(Caller.member(applyLoop.loop()), () -> revokeExpiredBy(begunNanos), why -> {});
     List<Request.LeaseCheckpoint.Remaining> due =
         expiry.dueCheckpoints(now(), LeaseExpiry.CHECKPOINTS_PER_REQUEST_MAX);
     if (!due.isEmpty()) {
@@ -407,11 +412,11 @@ public final class LeaseKeeper {
     }
   }
 
-  private void revokeExpired() {
+  private void revokeExpiredBy(long nanos) {
     if (!revoking.isEmpty()) {
       return; // the last scan's are still under way
     }
-    for (long id : expiry.expired(now(), LeaseExpiry.EXPIRED_PER_SCAN_MAX)) {
+    for (long id : expiry.expired(time.at(nanos), LeaseExpiry.EXPIRED_PER_SCAN_MAX)) {
       revoke(id);
     }
   }

@@ -267,22 +267,22 @@ public final class LeaseService {
 
   private void renewForPeer(List<Long> ids, Reply<List<Long>> ttlSeconds) {
     world.failpoints().reach(Failpoint.BEFORE_SERVE_HTTP_LEASE_RENEW);
-    onceApplied(keeper.homeFor(ids.size()), () -> keeper.renew(ids, ttlSeconds), ttlSeconds);
+    onLeader(keeper.homeFor(ids.size()), () -> keeper.renew(ids, ttlSeconds), ttlSeconds);
   }
 
   /// Another member asks for a lease's TTL. Any thread.
   public void timeToLiveForPeer(long id, boolean keys, Reply<PeerApi.LeaseTimes> reply) {
     world.failpoints().reach(Failpoint.BEFORE_LOOKUP_WHEN_FORWARD_LEASE_TIME_TO_LIVE);
-    onceApplied(applyLoop.loop(), () -> timeToLiveHere(Caller.LOCAL, id, keys, memory::hasRoomForAnswer, reply), reply);
+    onLeader(applyLoop.loop(), () -> timeToLiveHere(Caller.LOCAL, id, keys, memory::hasRoomForAnswer, reply), reply);
   }
 
-  /// A follower refuses. The leader runs `then` when all committed entries are applied.
-  private void onceApplied(Executor home, Runnable then, Reply<?> reply) {
+  /// A follower refuses. The leader runs `then` at once, because the keeper waits for the committed entries itself.
+  private void onLeader(Executor home, Runnable then, Reply<?> reply) {
     if (!raftLoop.status().leader()) {
       reply.refuse(EtcdException.of(EtcdError.NOT_LEADER));
       return;
     }
-    applyLoop.whenApplied(raftLoop.status().committed(), new WaitingTask(Caller.member(home), then, reply::refuse));
+    new WaitingTask(Caller.member(home), then, reply::refuse).run();
   }
 
   /// @param room says whether an answer of so many bytes may be made

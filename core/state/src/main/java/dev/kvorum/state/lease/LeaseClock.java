@@ -7,7 +7,8 @@ package dev.kvorum.state.lease;
 /// during the stall, so that time does not count.
 ///
 /// Readings taken right after [#renewable] never decrease. Other readings may include a stall that is detected later.
-/// So expire, renew or refuse a lease only right after that call.
+/// So expire, renew or refuse a lease only right after that call. A reading for an earlier time lacks the stalls since
+/// then, too, which only spares leases.
 ///
 /// Times are arguments, from `Clock.nanos`. It has the same owner as [LeaseExpiry].
 public final class LeaseClock {

@@ -41,6 +41,8 @@ public final class LeaseExpiry {
   private final EntryHeap deadlines = new EntryHeap();
   private final EntryHeap checkpoints = new EntryHeap();
   private boolean primary;
+  /// The latest time given to [#expired]. A lease that had ended by then may be on its way to revocation.
+  private long scannedNanos = Long.MIN_VALUE;
 
   /// A lease, seen from here.
   private static final class Entry {
@@ -205,6 +207,7 @@ public final class LeaseExpiry {
   /// Leases past their end, oldest deadline first; empty unless primary. Each is reported again after the retry
   /// interval unless [#revoked] was called.
   public List<Long> expired(long nowNanos, int limit) {
+    scannedNanos = Math.max(scannedNanos, nowNanos);
     List<Long> expired = new ArrayList<>();
     while (expired.size() < limit) {
       EntryHeap.Node node = deadlines.firstUpTo(nowNanos);
@@ -224,6 +227,11 @@ public final class LeaseExpiry {
 
   /// Keeps a lease alive: it ends its full TTL from now.
   public Renewal renew(long id, long nowNanos) {
+    return renew(id, nowNanos, nowNanos);
+  }
+
+  /// The same for a renewal that has waited. It succeeds if it has arrived in time, and no scan has overtaken it.
+  public Renewal renew(long id, long arrivedNanos, long nowNanos) {
     if (!primary) {
       return Renewal.Refused.NOT_PRIMARY;
     }
@@ -231,7 +239,7 @@ public final class LeaseExpiry {
     if (entry == null) {
       return Renewal.Refused.NOT_FOUND;
     }
-    if (entry.expiryNanos <= nowNanos) {
+    if (entry.expiryNanos <= Math.max(arrivedNanos, scannedNanos)) {
       return Renewal.Refused.EXPIRED;
     }
     if (checkpointIntervalNanos > 0 && (entry.remainingTtlSeconds > 0 || entry.checkpointing)) {
@@ -251,10 +259,15 @@ public final class LeaseExpiry {
     }
   }
 
-  /// How long until `id` runs out, negative once it has; null when it is unknown or this member does not lead.
+  /// How long until `id` runs out; null when it is unknown or this member does not lead. It is negative only after a
+  /// scan, because until then a waiting renewal can save the lease.
   public @Nullable Long remainingNanos(long id, long nowNanos) {
     Entry entry = entries.get(id);
-    return entry == null || !primary ? null : (Long) (entry.expiryNanos - nowNanos);
+    if (entry == null || !primary) {
+      return null;
+    }
+    long leftNanos = entry.expiryNanos - nowNanos;
+    return entry.expiryNanos <= scannedNanos ? leftNanos : Math.max(0, leftNanos);
   }
 
   /// Every lease, the one to end first leading; where clocks stand still, by id.

@@ -92,6 +92,20 @@ class LeaseExpiryTest {
   }
 
   @Test
+  void aRenewalCountsFromItsArrivalUnlessAScanHasOvertakenIt() {
+    expiry.promote(0, 0);
+    expiry.granted(1, 5, 0, 0);
+    expiry.granted(2, 5, 0, 0);
+    assertThat(expiry.remainingNanos(1, 7 * SECOND)).isZero();
+    assertThat(expiry.renew(1, 4 * SECOND, 7 * SECOND)).isEqualTo(new Renewal.Renewed(5));
+    assertThat(expired(6)).containsExactly(2L);
+    assertThat(expired(3)).isEmpty();
+    assertThat(expiry.renew(2, 4 * SECOND, 7 * SECOND)).isEqualTo(Renewal.Refused.EXPIRED);
+    assertThat(expiry.remainingNanos(2, 7 * SECOND)).isNegative();
+    assertThat(expiry.remainingNanos(1, 7 * SECOND)).isEqualTo(5 * SECOND);
+  }
+
+  @Test
   void promotionGivesEveryLeaseItsTtlAnewAndTheElectionTimeoutOnTop() {
     expiry.granted(1, 5, 0, 0);
     expiry.granted(2, 5, 3, 0);

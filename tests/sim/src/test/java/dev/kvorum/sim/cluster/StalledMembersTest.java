@@ -14,6 +14,7 @@ import dev.kvorum.sim.client.KeepAliveStream;
 import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -106,6 +107,32 @@ class StalledMembersTest {
     assertThat(renewAndWait(stage, nodes.getFirst(), 2)).containsExactly(7L);
     stage.pass(65 * SECOND);
     assertThat(renewAndWait(stage, nodes.getFirst(), 1)).containsExactly(0L);
+  }
+
+  /// The followers commit sooner than the leader can apply, so each renewal waits for up to two of its syncs.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRenewalThatArrivesInTimeKeepsItsLeaseBehindASlowWal(boolean isForwarded) {
+    PlacementStage placed = new PlacementStage(1, 0, 0, 0);
+    Node leader = placed.leader();
+    Node asked = isForwarded ? placed.follower(0) : leader;
+    placed.stage.ask(leader, new Request.LeaseGrant(2, 1));
+    leader.slowSyncs(7 * SECOND / 10);
+
+    putTenTimesASecond(placed, 18, () -> false);
+    List<Long> ttls = new ArrayList<>();
+    new KeepAliveStream(asked, "test", response -> ttls.add(response.ttlSeconds())).renew(1);
+    putTenTimesASecond(placed, 15, () -> !ttls.isEmpty());
+
+    assertThat(ttls).as("the TTL, less the wait").containsExactly(1L);
+    assertThat(Stage.leads(leader)).isTrue();
+  }
+
+  private static void putTenTimesASecond(PlacementStage placed, int count, BooleanSupplier isOver) {
+    for (int i = 0; i < count && !isOver.getAsBoolean(); i++) {
+      put(placed.stage, placed.follower(1));
+      placed.stage.within(SECOND / 10, isOver);
+    }
   }
 
   /// The TTLs that one renewal is answered with in the next second.
