@@ -1,9 +1,12 @@
 package dev.kvorum.server.peer;
 
 import dev.kvorum.raft.Message;
+import dev.kvorum.raft.MessageType;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.state.membership.MemberIds;
 import dev.kvorum.wal.MessageCodec;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +27,9 @@ final class Pipeline {
   private final Backlog waiting;
   private int underway;
 
-  /// Earlier heartbeats are not sent. After a cut they fill the queue, and each would take a request.
-  private volatile @Nullable Message lastHeartbeat;
+  /// The last message of each type that Raft repeats by a timer. Earlier ones are not sent: after a cut they fill the
+  /// queue, and each would take a request before the vote that ends the outage.
+  private final Map<MessageType, Message> latest = new ConcurrentHashMap<>();
 
   Pipeline(LocalEnd local, long remote, PeerClient client, UrlPicker urls, PeerStatus status) {
     this.local = local;
@@ -38,8 +42,8 @@ final class Pipeline {
 
   /// Any thread. @return false when there is no room
   boolean offer(Message message) {
-    if (message instanceof Message.Heartbeat) {
-      lastHeartbeat = message;
+    if (isRepeated(message)) {
+      latest.put(message.type(), message);
     }
     if (!waiting.add(Outgoing.of(message))) {
       return false;
@@ -53,13 +57,19 @@ final class Pipeline {
     }
   }
 
+  private static boolean isRepeated(Message message) {
+    return message instanceof Message.Heartbeat
+        || message instanceof Message.VoteRequest
+        || message instanceof Message.VoteAnswer;
+  }
+
   private void post() {
     while (underway < REQUESTS_MAX) {
       Outgoing next = waiting.poll();
       if (next == null) {
         return;
       }
-      if (!(next.message() instanceof Message.Heartbeat) || next.message() == lastHeartbeat) {
+      if (!isRepeated(next.message()) || next.message() == latest.get(next.message().type())) {
         underway++;
         post(next.message());
       }

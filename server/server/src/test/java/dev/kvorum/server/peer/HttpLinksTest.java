@@ -293,6 +293,23 @@ class HttpLinksTest {
 
   @Test
   void ofTheWaitingHeartbeatsOnlyTheLastIsPosted() throws Exception {
+    assertOnlyTheLastIsPosted(heartbeat(), new Message.Heartbeat(PEER, SELF, 2, 6, Bytes.utf8("longer")));
+  }
+
+  @Test
+  void ofTheWaitingRequestsForAVoteOnlyTheLastIsPosted() throws Exception {
+    assertOnlyTheLastIsPosted(
+        new Message.PreVote(PEER, SELF, 2, 1, 5, Bytes.EMPTY), new Message.PreVote(PEER, SELF, 200, 1, 5, Bytes.EMPTY));
+  }
+
+  @Test
+  void ofTheWaitingVotesOnlyTheLastIsPosted() throws Exception {
+    assertOnlyTheLastIsPosted(
+        new Message.PreVoteResponse(PEER, SELF, 2, false), new Message.PreVoteResponse(PEER, SELF, 200, false));
+  }
+
+  /// @param last must have another length than `earlier`
+  private void assertOnlyTheLastIsPosted(Message earlier, Message last) throws Exception {
     BlockingQueue<HttpExchange> posts = new LinkedBlockingQueue<>();
     other.serve(
         exchange -> {
@@ -303,11 +320,10 @@ class HttpLinksTest {
     meet(other.url().text());
     List<HttpExchange> held = new ArrayList<>();
     for (int i = 0; i < Pipeline.REQUESTS_MAX; i++) {
-      links.send(heartbeat());
+      links.send(earlier);
       held.add(next(posts));
     }
-    Message last = new Message.Heartbeat(PEER, SELF, 2, 6, Bytes.utf8("longer"));
-    List.of(heartbeat(), heartbeat(), last).forEach(links::send);
+    List.of(earlier, earlier, last).forEach(links::send);
 
     held.getFirst().answer(HttpAnswer.empty(204));
 
