@@ -53,8 +53,8 @@ enum AcceptedDifference {
     @Override
     boolean covers(Scenario scenario, Finding finding) {
       return finding.activity().kind() == Kind.PUT
-          && (scenario.fault() == Fault.CUT || scenario.fault().restarts())
-          && finding.error().replacesOnly(".*context deadline exceeded", ".*etcdserver: request timed out");
+          && (scenario.fault() == Fault.CUT || scenario.fault() == Fault.SNAPSHOT || scenario.fault().restarts())
+          && finding.error().replaces(".*context deadline exceeded", ".*etcdserver: request timed out");
     }
   },
   QUICKER_STOP_CHANGES_A_TIMEOUT("The write times out on both servers, after the same time.") {

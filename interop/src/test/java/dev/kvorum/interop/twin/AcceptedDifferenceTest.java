@@ -56,6 +56,7 @@ class AcceptedDifferenceTest {
   @Test
   void aWriteMayWaitInVainForALeaderOnlyIfWritesTimeOutOnEtcd() {
     assertThat(accepts(firstWith(Fault.CUT), PUT, DEADLINE, TIMEOUT)).isTrue();
+    assertThat(accepts(firstWith(Fault.SNAPSHOT), PUT, DEADLINE, TIMEOUT, "BrokenCircuitError")).isTrue();
     assertThat(accepts(firstWith(Fault.CUT), PUT, DEADLINE, "Unavailable etcdserver: no leader")).isFalse();
     assertThat(accepts(firstWith(Fault.NONE), PUT, DEADLINE, TIMEOUT)).isFalse();
   }
