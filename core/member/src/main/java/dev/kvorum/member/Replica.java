@@ -186,9 +186,11 @@ final class Replica {
             leaseExpiry(world));
     this.autoCompactor = new AutoCompactor(world.clock(), config.compaction().auto(), applyLoop, proposals);
     this.keyHasher = new KeyHasher(state, jobs.compaction()::afterCompactionAt, world, context.meters());
+    // A restore writes its snapshot in term 1, which has no leader.
+    boolean hasApplied = boot.snapshotTerm() > 1 || machine.applier().appliedIndex() > boot.snapshotIndex();
     this.restoreCheck =
         new RestoreCheck(
-            world, config, applyLoop.loop(), memberId, boot.founds(), state, readIndex, keyHasher, links,
+            world, config, applyLoop.loop(), memberId, boot.founds(), hasApplied, state, readIndex, keyHasher, links,
             this::halt);
     Readiness readiness =
         new Readiness(

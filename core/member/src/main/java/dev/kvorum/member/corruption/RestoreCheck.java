@@ -56,7 +56,8 @@ public final class RestoreCheck {
   private final Halt halt;
   private final MemberDirectory directory;
   private final boolean founding;
-  private final @Nullable Version versionAtStart;
+  /// Null if the snapshot has none, or if an earlier start has applied entries on top of it.
+  private final @Nullable Version snapshotsVersion;
   /// Whether the member was restored and has not passed the check yet.
   private boolean restored;
   private Runnable waiting = () -> {};
@@ -65,12 +66,14 @@ public final class RestoreCheck {
   private int differingRounds;
 
   /// @param founding whether this start founds the cluster with an empty store
+  /// @param hasApplied whether the store has an entry of any leader
   public RestoreCheck(
       World world,
       MemberConfig config,
       Loop applyLoop,
       long memberId,
       boolean founding,
+      boolean hasApplied,
       AppliedState state,
       ReadIndex readIndex,
       KeyHasher hasher,
@@ -82,7 +85,7 @@ public final class RestoreCheck {
     this.memberId = memberId;
     // An automatic founding draws random IDs, so no restored member can be in that cluster.
     this.founding = founding && !config.healing().autoJoin();
-    this.versionAtStart = state.clusterVersion();
+    this.snapshotsVersion = hasApplied ? null : state.clusterVersion();
     this.state = state;
     this.readIndex = readIndex;
     this.hasher = hasher;
@@ -120,7 +123,7 @@ public final class RestoreCheck {
   /// not written on top of this snapshot. That also shows a log whose second application leaves the keys equal, but
   /// not the users or the leases.
   public void clusterVersionSet(@Nullable Version version) {
-    if (restored && version != null && version.equals(versionAtStart)) {
+    if (restored && version != null && version.equals(snapshotsVersion)) {
       refuse("the leader's log is older than this member's snapshot");
     }
   }
