@@ -130,6 +130,9 @@ public final class SimBackup {
         if (isCurrent && progress.getSnapshotMillis() != 0) {
           return new History(store, plan.keys(), member.clusterId(), progress.getHistoryId());
         }
+        if (leader.isDiskSpoilt() && scheduler.now() - begun > CATCH_UP_NANOS / 2) {
+          leader.healSoon(); // a member outside the healed majority can lead with a disk that fails only the backup
+        }
       }
     }
     throw new Finding.Found("backup catches up", "the leader still reports a lag");

@@ -699,7 +699,7 @@ public final class Node {
   }
 
   /// All is to be well from here on: a machine that is off or whose member has given up starts again.
-  void healSoon() {
+  public void healSoon() {
     healed = true;
     disk.losePowerAt(Long.MAX_VALUE);
     if (phase == Phase.REMOVED) {
