@@ -24,8 +24,8 @@ public final class ConfirmationJudge {
   private final BiConsumer<String, String> found;
   private final LongSupplier nowNanos;
   private final Map<Round, Long> beganNanos = new HashMap<>();
-  /// When the newest round with an acknowledgement began.
-  private long acknowledgedRoundNanos = -1;
+  /// When the newest round with an acknowledgement began, by term.
+  private final Map<Long, Long> acknowledgedNanos = new HashMap<>();
   /// The machines whose configuration has one voter.
   private final Set<String> withSoleVoter = new HashSet<>();
 
@@ -44,8 +44,10 @@ public final class ConfirmationJudge {
     if (message instanceof Message.Heartbeat beat && !beat.context().isEmpty()) {
       beganNanos.putIfAbsent(new Round(beat.term(), beat.context()), nowNanos.getAsLong());
     } else if (message instanceof Message.HeartbeatResponse response) {
-      long roundNanos = beganNanos.getOrDefault(new Round(response.term(), response.context()), -1L);
-      acknowledgedRoundNanos = Math.max(acknowledgedRoundNanos, roundNanos);
+      Long roundNanos = beganNanos.get(new Round(response.term(), response.context()));
+      if (roundNanos != null) {
+        acknowledgedNanos.merge(response.term(), roundNanos, Math::max);
+      }
     }
   }
 
@@ -66,16 +68,24 @@ public final class ConfirmationJudge {
       found.accept(
           "renewals are confirmed",
           "the renewal of lease %d arrived at %.3f, and the newest acknowledged round began at %.3f"
-              .formatted(lease, arrivedNanos / 1e6, acknowledgedRoundNanos / 1e6));
+              .formatted(lease, arrivedNanos / 1e6, newestRoundNanos() / 1e6));
     }
   }
 
   /// Whether the next leader's extension of each TTL covers a renewal that is answered now, however soon it is elected.
+  /// The rounds of a new leader say nothing about an old one that may still answer.
   public boolean coversWholeTtl(long arrivedNanos) {
-    return isConfirmedSince(arrivedNanos - EARLIER_ROUND_NANOS * 9 / 10);
+    long recentNanos = arrivedNanos - EARLIER_ROUND_NANOS * 9 / 10;
+    long oldestNanos = arrivedNanos - 2 * EARLIER_ROUND_NANOS;
+    return isConfirmedSince(recentNanos)
+        && acknowledgedNanos.values().stream().noneMatch(nanos -> nanos >= oldestNanos && nanos < recentNanos);
+  }
+
+  private long newestRoundNanos() {
+    return acknowledgedNanos.values().stream().max(Long::compare).orElse(-1L);
   }
 
   private boolean isConfirmedSince(long nanos) {
-    return !withSoleVoter.isEmpty() || Math.max(soleVoterEndedNanos, acknowledgedRoundNanos) >= nanos;
+    return !withSoleVoter.isEmpty() || Math.max(soleVoterEndedNanos, newestRoundNanos()) >= nanos;
   }
 }
