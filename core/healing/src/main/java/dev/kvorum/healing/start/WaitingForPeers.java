@@ -198,17 +198,20 @@ final class WaitingForPeers implements Step {
   }
 
   /// Every running member must have the entry, unless it [abstains][EntryRules#abstains], or is a read replica that the
-  /// voters do not list.
+  /// voters do not list. A read replica that has applied less does not count either: its list can show an earlier
+  /// member at this URL, and without a leader it never learns better.
   private Origin.@Nullable Addition addedByOperator(Answers answers, boolean isLeaderless) throws IOException {
     Origin.Addition added = null;
+    long listedAtIndex = 0;
     Comparator<Answers.Answer> replicasLast = Comparator.comparing(answer -> answer.status().getIsReadReplica());
     for (Answers.Answer answer : answers.others().stream().sorted(replicasLast).toList()) {
-      if (added != null && answer.status().getIsReadReplica() && !answer.isOf(added.cluster().members())) {
+      boolean isReadReplica = answer.status().getIsReadReplica();
+      long appliedIndex = answer.status().getAppliedIndex();
+      if (added != null && isReadReplica && (appliedIndex < listedAtIndex || !answer.isOf(added.cluster().members()))) {
         continue;
       }
       if (answer.isEtcd() || answer.status().getPhase() == MemberStatus.Phase.RUNNING) {
         RemoteCluster cluster = peers.ask(answer.urls(), (peer, reply) -> peer.members(Caller.LOCAL, reply));
-        boolean isReadReplica = answer.status().getIsReadReplica();
         long source = answer.status().getMemberId();
         if (cluster == null
             ? isReadReplica
@@ -219,6 +222,7 @@ final class WaitingForPeers implements Step {
         if (added == null) {
           return null;
         }
+        listedAtIndex = appliedIndex;
       }
     }
     return added;
