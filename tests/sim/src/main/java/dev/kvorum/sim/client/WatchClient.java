@@ -178,18 +178,17 @@ public final class WatchClient {
     }
     open.pumping = true;
     for (Encoded next = session.poll(); next != null; next = session.poll()) {
-      byte[] bytes = next.toByteArray();
+      open.chunks.writeBytes(next.toByteArray());
+      byte[] bytes = open.chunks.toByteArray(); // a value can span two chunks
       if (cluster.ledger().hasChangedCanary(open.node.id()) && Canary.isChangedIn(bytes) && !open.broken) {
         cluster.damageJudge().served(open.node, bytes);
         open.broken = true;
       }
       long arrival = Math.max(open.lastArrivalNanos + 1, scheduler.now() + caller.delay());
       open.lastArrivalNanos = arrival;
-      open.chunks.writeBytes(bytes);
       if (session.missingBytes() == 0) {
-        byte[] message = open.chunks.toByteArray();
         open.chunks.reset();
-        scheduler.after(arrival - scheduler.now(), () -> receive(open, message));
+        scheduler.after(arrival - scheduler.now(), () -> receive(open, bytes));
       }
       if (slow && !cluster.isHealing()) {
         // a long pause fills the outbox, so that the watcher falls behind
