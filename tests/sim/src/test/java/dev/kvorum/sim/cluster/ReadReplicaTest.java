@@ -13,11 +13,15 @@ import dev.kvorum.member.cluster.ReadReplicas;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Reply;
+import dev.kvorum.sim.client.MemberOperator;
 import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -242,6 +246,38 @@ class ReadReplicaTest {
     run.volume(voter).wipe();
 
     run.assertWaits(voter, "is a voter, and has the peer URL of this read replica");
+  }
+
+  @Test
+  void aReplicaThatHasMissedAReplacementDoesNotStopTheSecondVoter() {
+    Node replica = join(1).getFirst();
+    run.remove(voters.stream().filter(node -> node != run.leader()).findFirst().orElseThrow());
+    Node first = run.leader();
+    Node second = voters.stream().filter(node -> node != first && run.voters().contains(node.id())).findAny().get();
+    MemberOperator operator = new MemberOperator(run.cluster, run.stage.random.split());
+    run.isolate(List.of(replica));
+    repeatUntil(() -> operator.remove(second.id()), () -> run.voters().size() == 1);
+    run.volume(second).stopMachine();
+    run.isolate(List.of(replica, second));
+    repeatUntil(() -> operator.add(second, false), () -> run.voters().size() == 2);
+    run.await(() -> run.cluster.leader() == null);
+
+    run.cluster.network().heal();
+    Map<String, List<String>> all =
+        Stream.of(first, second, replica).map(Node::name).collect(Collectors.toMap(name -> name, Node::urls));
+    second.configure(options -> options.withInitial(all));
+    run.volume(second).wipe();
+
+    run.assertHeals();
+  }
+
+  /// An operator's request goes to a random member.
+  private void repeatUntil(Runnable request, BooleanSupplier isDone) {
+    for (int i = 0; i < 30 && !isDone.getAsBoolean(); i++) {
+      run.stage.scheduler.spawn(null, "operator", request);
+      run.stage.pass(SECOND);
+    }
+    assertThat(isDone.getAsBoolean()).isTrue();
   }
 
   private List<Node> join(int count) {
