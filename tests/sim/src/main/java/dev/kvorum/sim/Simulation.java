@@ -449,8 +449,14 @@ public final class Simulation {
           return leader != null
               && (voting(core).stream().allMatch(node -> cluster.priorityOf(node) <= cluster.priorityOf(leader))
                   || judge.isRequested(leader)
+                  || (core.size() < cluster.members().size() && staysForASnapshot(leader))
                   || judge.transfers(Reason.PRIORITY) >= PRIORITY_TRANSFERS_MAX);
         });
+  }
+
+  /// A member that is not healed can need one snapshot after the other.
+  private static boolean staysForASnapshot(Node leader) {
+    return leader.member() instanceof Member member && member.placement().whyLeader().contains("sends a snapshot");
   }
 
   /// One leader after another loses its link to a follower, which must serve all the same. Replicas come first.
@@ -585,7 +591,8 @@ public final class Simulation {
   }
 
   private void noProgress(String what) {
-    cluster.found("progress", what + ": " + state());
+    Member leader = cluster.leader() instanceof Node node ? node.member() : null;
+    cluster.found("progress", what + ": " + (leader == null ? "" : leader.placement().whyLeader()) + state());
   }
 
   private static boolean isBack(Node node, long revision) {
