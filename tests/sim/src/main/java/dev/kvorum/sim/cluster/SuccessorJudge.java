@@ -126,14 +126,25 @@ final class SuccessorJudge {
             .toList();
     for (Plan other : unrelated) {
       // A pledged member that meets an unrelated successor joins it, and can then take part in its successors.
-      boolean isFirst = unrelated.stream().noneMatch(earlier -> descends(other, earlier));
-      if (isFirst && !Collections.disjoint(participants(plan), participants(other))) {
+      if (isFirstOfItsLine(other, plan) && isFirstOfItsLine(plan, other) && haveACommonMember(plan, other)) {
         cluster.found(
             ONE_SUCCESSOR_JUDGE,
             "%x and %x have a common member"
                 .formatted(plan.getResult().getClusterId(), other.getResult().getClusterId()));
       }
     }
+  }
+
+  /// Whether `plan` descends from no successor that is already unrelated to `rival`.
+  private boolean isFirstOfItsLine(Plan plan, Plan rival) {
+    return clusterIds.stream()
+        .filter(plans::containsKey)
+        .map(plans::get)
+        .noneMatch(earlier -> descends(plan, earlier) && !descends(rival, earlier) && !descends(earlier, rival));
+  }
+
+  private boolean haveACommonMember(Plan one, Plan other) {
+    return !Collections.disjoint(participants(one), participants(other));
   }
 
   private static boolean descends(Plan plan, Plan other) {
