@@ -103,7 +103,9 @@ record Mismatch(Verdict verdict, String why) {
         return new Mismatch(Verdict.THIS_MEMBER_DIFFERS, describe(membership, List.of(id), witness));
       }
     }
-    return witnesses.isEmpty() ? null : decide(membership, witnesses, supporters);
+    // A member that lags can have a list from a time with one voter. A voter that still is the only one has a majority.
+    boolean restsOnOneOther = membership.voters().size() == 1 && !membership.isQuorum(id -> id == self);
+    return witnesses.isEmpty() || restsOnOneOther ? null : decide(membership, witnesses, supporters);
   }
 
   private static <T> List<Long> idsOf(Map<Long, T> byId, Predicate<T> condition) {

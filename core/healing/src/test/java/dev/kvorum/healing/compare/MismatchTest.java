@@ -122,6 +122,19 @@ class MismatchTest {
     }
   }
 
+  /// The learner may lag, so that the cluster has more voters than it knows of.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theOnlyVoterOutvotesALearnerOnlyIfItKnowsOfItsMajority(boolean hasMajority) {
+    RecordAnswer own = RecordAnswer.newBuilder().setRecord(RecordHash.newBuilder().setHash(1)).build();
+    RecordAnswer other =
+        RecordAnswer.newBuilder().setRecord(RecordHash.newBuilder().setHash(2)).setHasMajority(hasMajority).build();
+
+    Mismatch found = Mismatch.ofRecord(1, membership("Ab"), Map.of(1L, own, 2L, other));
+
+    assertThat(found != null && found.verdict() == Mismatch.Verdict.THIS_MEMBER_DIFFERS).isEqualTo(hasMajority);
+  }
+
   /// This member is a copy with the hash `a`. `c` is another copy with that hash.
   @ParameterizedTest
   @CsvSource({"a, true", "aa, true", "acc, true", "aa-, false", "aab, false", "aaab-, true", "aac--, false"})
