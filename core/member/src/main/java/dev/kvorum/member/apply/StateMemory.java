@@ -70,6 +70,11 @@ public final class StateMemory {
     return Math.clamp(100 * keyBytes / Math.max(1, memory.keyBytesMax()), 0, Integer.MAX_VALUE);
   }
 
+  /// Whether the keys would fit twice. On the apply loop.
+  public boolean hasRoomForSecondIndex() {
+    return 2 * machine.keyBytes() <= memory.keyBytesMax();
+  }
+
   public boolean hasRoomFor(Request request, Supplier<KvView> views) {
     if (crowded && hasManyUsers && addsUsersOrRights(request)) {
       return false;

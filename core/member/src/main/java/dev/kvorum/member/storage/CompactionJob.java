@@ -39,6 +39,8 @@ public final class CompactionJob {
     IDLE,
     /// On the apply loop, a few leaves between two turns.
     COMPACTING_INDEX,
+    /// A large deletion holds the old leaves until it is committed, and there is no memory for their compacted copies.
+    AWAITING_DELETION,
     /// A crash must find the compaction scheduled before its first deletion.
     AWAITING_RECORD,
     /// On the backend loop, with pauses.
@@ -123,6 +125,9 @@ public final class CompactionJob {
       begunNanos = clock.nanos();
       BackendLog.compacting(compaction);
       compactIndex();
+    } else if (phase == Phase.AWAITING_DELETION) {
+      phase = Phase.COMPACTING_INDEX;
+      compactIndex();
     }
     if (phase == Phase.AWAITING_RECORD && compaction.isReady()) {
       phase = Phase.DELETING_REVISIONS;
@@ -131,17 +136,19 @@ public final class CompactionJob {
   }
 
   private void compactIndex() {
-    if (machine.keys().compaction() == null) {
+    if (phase != Phase.COMPACTING_INDEX || machine.keys().compaction() == null) {
+      return; // a snapshot has replaced the state
+    }
+    if (machine.backend().hasPendingDeletedKeys() && !memory.hasRoomForSecondIndex()) {
+      phase = Phase.AWAITING_DELETION;
       return;
     }
     if (!machine.keys().compactIndexStep(config.batches().indexLeaves())) {
       applyLoop.loop().execute(this::compactIndex);
       return;
     }
-    if (phase == Phase.COMPACTING_INDEX) {
-      meters.indexCompacted(clock.nanos() - begunNanos);
-      phase = Phase.AWAITING_RECORD;
-    }
+    meters.indexCompacted(clock.nanos() - begunNanos);
+    phase = Phase.AWAITING_RECORD;
     proceed();
   }
 

@@ -202,6 +202,11 @@ public final class Backend implements AutoCloseable {
     return slices;
   }
 
+  /// Whether [#pending] has [DeletedKeys]. They keep the key index of their time in memory until they are committed.
+  public boolean hasPendingDeletedKeys() {
+    return batch.memtable().hasDeletedKeys() || underway.stream().anyMatch(taken -> taken.memtable().hasDeletedKeys());
+  }
+
   /// Batches handed over and not yet installed.
   public int underwayCount() {
     return underway.size();

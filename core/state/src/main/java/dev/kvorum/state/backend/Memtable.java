@@ -23,6 +23,7 @@ public final class Memtable {
   private long lastMain;
   private int lastSub;
   private long bytes;
+  private boolean hasDeletedKeys;
 
   private static final class Chunk {
     final long[] mains = new long[CHUNK_ROWS];
@@ -50,6 +51,7 @@ public final class Memtable {
     }
     chunk.deleted[rows - 1 & CHUNK_ROWS - 1] = keys;
     changes += keys.count() - 1;
+    hasDeletedKeys = true;
   }
 
   private Chunk add(long main, int sub, int toSub, boolean tombstone, byte[] record) {
@@ -86,6 +88,11 @@ public final class Memtable {
   /// Changes that the rows stand for.
   public int changes() {
     return changes;
+  }
+
+  /// Whether a row stands for [DeletedKeys].
+  boolean hasDeletedKeys() {
+    return hasDeletedKeys;
   }
 
   /// Bytes of the keys and values it holds.

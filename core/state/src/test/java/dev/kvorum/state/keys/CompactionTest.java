@@ -11,6 +11,7 @@ import dev.kvorum.bolt.WriteTx;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disks;
+import dev.kvorum.state.StateOptions;
 import dev.kvorum.state.backend.BucketName;
 import dev.kvorum.state.backend.MetaKey;
 import dev.kvorum.state.backend.RevisionKey;
@@ -238,6 +239,23 @@ class CompactionTest {
     assertThat(rig.stepCompaction(1, 100)).isSameAs(compaction);
     assertThat(compaction.isFinished()).isTrue();
     assertThat(compaction.deleted()).isEqualTo(2);
+  }
+
+  @Test
+  void aLargeDeletionIsPendingUntilItsCommitIsInstalled() throws IOException {
+    for (int i = 0; i <= StateOptions.CHANGES_HELD_MAX; i++) {
+      rig.put("key" + i, "");
+    }
+    assertThat(rig.backend.hasPendingDeletedKeys()).isFalse();
+    KvTxn txn = rig.store.begin();
+    txn.deleteRange(KeyRange.from(Bytes.EMPTY));
+    txn.end();
+    assertThat(rig.backend.hasPendingDeletedKeys()).isTrue();
+    rig.take();
+    rig.write();
+    assertThat(rig.backend.hasPendingDeletedKeys()).isTrue();
+    rig.install();
+    assertThat(rig.backend.hasPendingDeletedKeys()).isFalse();
   }
 
   @Test
