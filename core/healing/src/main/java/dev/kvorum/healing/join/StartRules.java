@@ -159,10 +159,11 @@ public record StartRules(
         || answers.find(a -> a.failure() == null && a.status().getPhase() == MemberStatus.Phase.OPENING) != null;
   }
 
-  /// Whether the others have a leader that has not been asked yet, or can elect one without this member.
+  /// Whether the others have a leader that has not been asked yet, or can elect one without this member. Members of
+  /// its cluster count also if they have removed it, because only their leader can say what it is to do.
   private boolean canElect() {
     return answers.statuses()
-        .filter(this::listsOwnUrl)
+        .filter(status -> status.getClusterId() == own.clusterId() || listsOwnUrl(status))
         .anyMatch(
             status -> {
               List<ClusterMember> voters = Statuses.members(status).stream().filter(m -> !m.isLearner()).toList();

@@ -166,6 +166,15 @@ class StartRulesTest {
     assertThat(new StartRules(config(1, 3), own, false, answers, 0, 0).decide()).isEqualTo(new Decision.Wait(null));
   }
 
+  /// Member 1 knows only of member 2, which names the leader.
+  @Test
+  void aRemovedMemberWaitsForALeaderThatItHasNotAskedYet() {
+    OwnLog own = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(2), List.of(), false, List.of());
+    Answers answers = new Answers(List.of(answer(2, running(2, voters(4).subList(1, 4)))), null);
+
+    assertThat(new StartRules(config(1, 2), own, false, answers, 0, 0).decide()).isEqualTo(new Decision.Wait(null));
+  }
+
   /// What runs at the listed address of a removed member.
   private enum Former {
     SILENT, ETCD, EMPTY, DAMAGED, REMOVED, FORCED, OTHER_CLUSTER, OTHER_CLUSTER_STARTING, OLD_REPLICA,
