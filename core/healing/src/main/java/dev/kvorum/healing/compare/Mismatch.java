@@ -103,9 +103,13 @@ record Mismatch(Verdict verdict, String why) {
         return new Mismatch(Verdict.THIS_MEMBER_DIFFERS, describe(membership, List.of(id), witness));
       }
     }
-    // A member that lags can have a list from a time with one voter. A voter that still is the only one has a majority.
-    boolean restsOnOneOther = membership.voters().size() == 1 && !membership.isQuorum(id -> id == self);
-    return witnesses.isEmpty() || restsOnOneOther ? null : decide(membership, witnesses, supporters);
+    // A majority of an outdated list can be a minority of the present voters.
+    List<Long> voterIds = membership.voters().stream().map(ClusterMember::id).toList();
+    boolean isListOutdated =
+        answers.values().stream()
+            .filter(other -> other.getAppliedIndex() > own.getAppliedIndex())
+            .anyMatch(other -> !other.getVoterIdsList().equals(voterIds));
+    return witnesses.isEmpty() || isListOutdated ? null : decide(membership, witnesses, supporters);
   }
 
   private static <T> List<Long> idsOf(Map<Long, T> byId, Predicate<T> condition) {

@@ -53,10 +53,9 @@ final class RecordDispute {
   }
 
   private void poll(RecordId id, boolean isDisputed) {
-    MembershipView membership = local.state().membership();
     long timeoutNanos = local.config().requestTimeoutNanos();
     Survey.<RecordAnswer>take(
-        asked(membership),
+        asked(local.state().membership()),
         (member, reply) -> {
           RecordQuery.Builder query = RecordQuery.newBuilder().setClusterId(local.clusterId()).setId(id);
           query.setMemberId(member.id()).setIsDisputed(isDisputed && member.id() != local.memberId());
@@ -65,7 +64,7 @@ final class RecordDispute {
         local.loop(),
         survey -> {
           canBeDecided = !local.peers().anyLacks(METHOD);
-          Mismatch mismatch = Mismatch.ofRecord(local.memberId(), membership, survey.values());
+          Mismatch mismatch = Mismatch.ofRecord(local.memberId(), local.state().membership(), survey.values());
           if (mismatch != null && mismatch.verdict() == Mismatch.Verdict.OTHER_MEMBER_DIFFERS) {
             won = RevisionRange.decode(id);
           }
@@ -102,6 +101,8 @@ final class RecordDispute {
 
   private RecordAnswer read(Revision id) {
     RecordAnswer.Builder answer = RecordAnswer.newBuilder().setHasMajority(id.equals(won));
+    answer.setAppliedIndex(local.appliedIndex());
+    local.state().membership().voters().forEach(voter -> answer.addVoterIds(voter.id()));
     try (KvView view = local.state().view()) {
       RevisionRange range = new RevisionRange(id, new Revision(id.main(), id.sub() + 1));
       SliceHasher.hash(view, range, view.compactRevision(), true).getRecordsList().forEach(answer::setRecord);

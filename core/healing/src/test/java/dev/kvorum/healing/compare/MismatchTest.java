@@ -122,17 +122,24 @@ class MismatchTest {
     }
   }
 
-  /// The learner may lag, so that the cluster has more voters than it knows of.
+  /// This member is a learner at index 10. All voters of its list have another record.
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void theOnlyVoterOutvotesALearnerOnlyIfItKnowsOfItsMajority(boolean hasMajority) {
-    RecordAnswer own = RecordAnswer.newBuilder().setRecord(RecordHash.newBuilder().setHash(1)).build();
-    RecordAnswer other =
-        RecordAnswer.newBuilder().setRecord(RecordHash.newBuilder().setHash(2)).setHasMajority(hasMajority).build();
+  @CsvSource({
+    "Ab, 1, 20, false, true", "Ab, 3, 20, false, false", "Ab, 3, 20, true, true", "Ab, 3, 5, false, true",
+    "Abbb, 3, 20, false, true", "Abbb, 7, 20, false, false", "Abbb, 7, 20, true, true"
+  })
+  void anOutdatedListOfVotersGivesNoMajority(
+      String letters, int theirVoters, long theirIndex, boolean hasMajority, boolean differs) {
+    RecordAnswer.Builder own = RecordAnswer.newBuilder().setRecord(RecordHash.newBuilder().setHash(1));
+    RecordAnswer.Builder other = RecordAnswer.newBuilder().setRecord(RecordHash.newBuilder().setHash(2));
+    other.setAppliedIndex(theirIndex).setHasMajority(hasMajority);
+    IntStream.range(0, theirVoters).forEach(i -> other.addVoterIds(i + 2L));
+    Map<Long, RecordAnswer> answers = new TreeMap<>(Map.of(1L, own.setAppliedIndex(10).build()));
+    membership(letters).voters().forEach(voter -> answers.put(voter.id(), other.build()));
 
-    Mismatch found = Mismatch.ofRecord(1, membership("Ab"), Map.of(1L, own, 2L, other));
+    Mismatch found = Mismatch.ofRecord(1, membership(letters), answers);
 
-    assertThat(found != null && found.verdict() == Mismatch.Verdict.THIS_MEMBER_DIFFERS).isEqualTo(hasMajority);
+    assertThat(found != null && found.verdict() == Mismatch.Verdict.THIS_MEMBER_DIFFERS).isEqualTo(differs);
   }
 
   /// This member is a copy with the hash `a`. `c` is another copy with that hash.
