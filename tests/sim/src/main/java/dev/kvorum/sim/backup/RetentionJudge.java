@@ -52,9 +52,11 @@ record RetentionJudge(Cluster cluster, MemoryStore store, BackupPlan plan, Set<S
     }
   }
 
+  /// A segment beside the log counts too, because `etcdutl backup verify` reads it. Two leaders can write at once.
   private static boolean recordsExpiry(Catalog catalog) throws IOException {
-    for (ObjectName segment : catalog.log().reversed()) {
-      if (!catalog.history().readSegment(segment).header().getRetainedFrom().isEmpty()) {
+    for (ObjectName name : catalog.objects().descendingKeySet()) {
+      if (name.kind() != ObjectName.Kind.SNAPSHOT
+          && !catalog.history().readSegment(name).header().getRetainedFrom().isEmpty()) {
         return true;
       }
     }
