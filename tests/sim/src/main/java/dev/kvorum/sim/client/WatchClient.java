@@ -179,14 +179,17 @@ public final class WatchClient {
     open.pumping = true;
     for (Encoded next = session.poll(); next != null; next = session.poll()) {
       open.chunks.writeBytes(next.toByteArray());
-      byte[] bytes = open.chunks.toByteArray(); // a value can span two chunks
-      if (cluster.ledger().hasChangedCanary(open.node.id()) && Canary.isChangedIn(bytes) && !open.broken) {
-        cluster.damageJudge().served(open.node, bytes);
+      // A value can span two chunks.
+      if (cluster.ledger().hasChangedCanary(open.node.id())
+          && !open.broken
+          && Canary.isChangedIn(open.chunks.toByteArray())) {
+        cluster.damageJudge().served(open.node, open.chunks.toByteArray());
         open.broken = true;
       }
       long arrival = Math.max(open.lastArrivalNanos + 1, scheduler.now() + caller.delay());
       open.lastArrivalNanos = arrival;
       if (session.missingBytes() == 0) {
+        byte[] bytes = open.chunks.toByteArray();
         open.chunks.reset();
         scheduler.after(arrival - scheduler.now(), () -> receive(open, bytes));
       }

@@ -118,13 +118,7 @@ final class SuccessorJudge {
   }
 
   private void checkOthers(Plan plan) {
-    List<Plan> unrelated =
-        clusterIds.stream()
-            .filter(plans::containsKey)
-            .map(plans::get)
-            .filter(other -> !descends(plan, other) && !descends(other, plan))
-            .toList();
-    for (Plan other : unrelated) {
+    for (Plan other : unrelatedTo(plan)) {
       // A pledged member that meets an unrelated successor joins it, and can then take part in its successors.
       if (isFirstOfItsLine(other, plan) && isFirstOfItsLine(plan, other) && haveACommonMember(plan, other)) {
         cluster.found(
@@ -137,10 +131,16 @@ final class SuccessorJudge {
 
   /// Whether `plan` descends from no successor that is already unrelated to `rival`.
   private boolean isFirstOfItsLine(Plan plan, Plan rival) {
+    return unrelatedTo(rival).stream().noneMatch(earlier -> descends(plan, earlier));
+  }
+
+  /// The founded plans that are neither an ancestor nor a descendant of `plan`.
+  private List<Plan> unrelatedTo(Plan plan) {
     return clusterIds.stream()
         .filter(plans::containsKey)
         .map(plans::get)
-        .noneMatch(earlier -> descends(plan, earlier) && !descends(rival, earlier) && !descends(earlier, rival));
+        .filter(other -> !descends(plan, other) && !descends(other, plan))
+        .toList();
   }
 
   private boolean haveACommonMember(Plan one, Plan other) {

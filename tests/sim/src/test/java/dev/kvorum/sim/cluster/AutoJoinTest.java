@@ -64,13 +64,7 @@ class AutoJoinTest {
     if (hasLearnerMissedIt) {
       run.isolate(List.of(learner));
     }
-    for (int i = 0; i < 20 && run.voters().size() == 1; i++) {
-      run.stage.on(
-          () -> {
-            operator.add(added.getLast(), false);
-            return true;
-          });
-    }
+    run.repeatUntil(() -> operator.add(added.getLast(), false), () -> run.voters().size() > 1);
     run.await(() -> run.cluster.leader() == null);
     run.cluster.network().heal();
     run.isolate(List.of(first));

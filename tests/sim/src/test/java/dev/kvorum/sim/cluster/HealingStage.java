@@ -79,12 +79,18 @@ final class HealingStage {
   /// Removes the member, and switches its machine off for good. The lists of the others stay as they are.
   void remove(Node node) {
     MemberOperator operator = new MemberOperator(cluster, stage.random.split());
-    for (int i = 0; i < 20 && voters().contains(node.id()); i++) {
-      stage.scheduler.spawn(null, "operator", () -> operator.remove(node.id()));
-      stage.pass(SECOND);
-    }
+    repeatUntil(() -> operator.remove(node.id()), () -> !voters().contains(node.id()));
     node.remove();
     await(() -> health.isHealthy() && cluster.leader() != null);
+  }
+
+  /// Sends an operator's request once a second, because a cluster refuses changes of its members for a while.
+  void repeatUntil(Runnable request, BooleanSupplier isDone) {
+    for (int i = 0; i < 30 && !isDone.getAsBoolean(); i++) {
+      stage.scheduler.spawn(null, "operator", request);
+      stage.pass(SECOND);
+    }
+    assertThat(isDone.getAsBoolean()).isTrue();
   }
 
   void quarantine(Node node) {

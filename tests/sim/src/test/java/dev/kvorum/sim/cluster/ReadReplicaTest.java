@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -256,10 +255,10 @@ class ReadReplicaTest {
     Node second = voters.stream().filter(node -> node != first && run.voters().contains(node.id())).findAny().get();
     MemberOperator operator = new MemberOperator(run.cluster, run.stage.random.split());
     run.isolate(List.of(replica));
-    repeatUntil(() -> operator.remove(second.id()), () -> run.voters().size() == 1);
+    run.repeatUntil(() -> operator.remove(second.id()), () -> run.voters().size() == 1);
     run.volume(second).stopMachine();
     run.isolate(List.of(replica, second));
-    repeatUntil(() -> operator.add(second, false), () -> run.voters().size() == 2);
+    run.repeatUntil(() -> operator.add(second, false), () -> run.voters().size() == 2);
     run.await(() -> run.cluster.leader() == null);
 
     run.cluster.network().heal();
@@ -272,14 +271,6 @@ class ReadReplicaTest {
   }
 
   /// An operator's request goes to a random member.
-  private void repeatUntil(Runnable request, BooleanSupplier isDone) {
-    for (int i = 0; i < 30 && !isDone.getAsBoolean(); i++) {
-      run.stage.scheduler.spawn(null, "operator", request);
-      run.stage.pass(SECOND);
-    }
-    assertThat(isDone.getAsBoolean()).isTrue();
-  }
-
   private List<Node> join(int count) {
     voters.forEach(node -> setLimit(node, count + 1));
     List<Node> replicas = Stream.generate(() -> run.cluster.addReadReplica(count + 1)).limit(count).toList();
