@@ -7,6 +7,7 @@ import dev.kvorum.api.healingpb.SliceAnswer;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MembershipView;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,7 +74,7 @@ record Mismatch(Verdict verdict, String why) {
     if (!first.own().hasCopy()) {
       supporters.add(self);
     }
-    return decide(membership, witnesses, supporters);
+    return decide(membership, votersOf(membership), witnesses, supporters);
   }
 
   /// The same for one record. A record is never rewritten, so one comparison is enough.
@@ -103,13 +104,25 @@ record Mismatch(Verdict verdict, String why) {
         return new Mismatch(Verdict.THIS_MEMBER_DIFFERS, describe(membership, List.of(id), witness));
       }
     }
-    // A majority of an outdated list can be a minority of the present voters.
-    List<Long> voterIds = membership.voters().stream().map(ClusterMember::id).toList();
-    boolean isListOutdated =
-        answers.values().stream()
-            .filter(other -> other.getAppliedIndex() > own.getAppliedIndex())
-            .anyMatch(other -> !other.getVoterIdsList().equals(voterIds));
-    return witnesses.isEmpty() || isListOutdated ? null : decide(membership, witnesses, supporters);
+    List<Long> voters = latestVoters(membership, own, answers);
+    return witnesses.isEmpty() ? null : decide(membership, voters, witnesses, supporters);
+  }
+
+  /// The voters of the member that has applied most. A majority of an outdated list can be a minority of them.
+  private static List<Long> latestVoters(MembershipView membership, RecordAnswer own, Map<Long, RecordAnswer> answers) {
+    return answers.values().stream()
+        .filter(other -> other.getAppliedIndex() > own.getAppliedIndex())
+        .max(Comparator.comparingLong(RecordAnswer::getAppliedIndex))
+        .map(RecordAnswer::getVoterIdsList)
+        .orElse(votersOf(membership));
+  }
+
+  static List<Long> votersOf(MembershipView membership) {
+    return membership.voters().stream().map(ClusterMember::id).toList();
+  }
+
+  private static boolean isMajority(List<Long> voters, Predicate<Long> counts) {
+    return voters.stream().filter(counts).count() > voters.size() / 2;
   }
 
   private static <T> List<Long> idsOf(Map<Long, T> byId, Predicate<T> condition) {
@@ -122,15 +135,16 @@ record Mismatch(Verdict verdict, String why) {
 
   /// @param against the members that differ from this member
   /// @param supporters the independent witnesses that have this member's data
-  private static Mismatch decide(MembershipView membership, Map<Long, Witness> against, List<Long> supporters) {
+  private static Mismatch decide(
+      MembershipView membership, List<Long> voters, Map<Long, Witness> against, List<Long> supporters) {
     List<Long> independent = idsOf(against, Witness::isIndependent);
     for (Witness witness : against.values()) {
-      if (membership.isQuorum(id -> witness.group().contains(id) && independent.contains(id))) {
+      if (isMajority(voters, id -> witness.group().contains(id) && independent.contains(id))) {
         return new Mismatch(Verdict.THIS_MEMBER_DIFFERS, describe(membership, witness.group(), witness));
       }
     }
     return new Mismatch(
-        membership.isQuorum(supporters::contains) ? Verdict.OTHER_MEMBER_DIFFERS : Verdict.NO_MAJORITY,
+        isMajority(voters, supporters::contains) ? Verdict.OTHER_MEMBER_DIFFERS : Verdict.NO_MAJORITY,
         against.entrySet().stream()
             .map(each -> describe(membership, List.of(each.getKey()), each.getValue()))
             .collect(Collectors.joining("; ")));

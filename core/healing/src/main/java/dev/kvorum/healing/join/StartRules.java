@@ -159,16 +159,20 @@ public record StartRules(
         || answers.find(a -> a.failure() == null && a.status().getPhase() == MemberStatus.Phase.OPENING) != null;
   }
 
-  /// Whether the others have a leader that has not been asked yet, or can elect one without this member. Members of
-  /// its cluster count also if they have removed it, because only their leader can say what it is to do.
+  /// Whether the others have a leader that has not been asked yet, or can elect one without this member.
   private boolean canElect() {
     return answers.statuses()
-        .filter(status -> status.getClusterId() == own.clusterId() || listsOwnUrl(status))
+        .filter(status -> listsOwnUrl(status) || isOfOwnCluster(status))
         .anyMatch(
             status -> {
               List<ClusterMember> voters = Statuses.members(status).stream().filter(m -> !m.isLearner()).toList();
               return voters.stream().filter(this::mayBeRunning).count() > voters.size() / 2;
             });
+  }
+
+  /// Also true for a member that has removed this one. `--force-new-cluster` keeps the cluster ID and removes the rest.
+  private boolean isOfOwnCluster(MemberStatus status) {
+    return status.getClusterId() == own.clusterId() && !own.removedIds().contains(status.getMemberId());
   }
 
   private boolean mayBeRunning(ClusterMember voter) {

@@ -126,9 +126,9 @@ class MismatchTest {
   @ParameterizedTest
   @CsvSource({
     "Ab, 1, 20, false, true", "Ab, 3, 20, false, false", "Ab, 3, 20, true, true", "Ab, 3, 5, false, true",
-    "Abbb, 3, 20, false, true", "Abbb, 7, 20, false, false", "Abbb, 7, 20, true, true"
+    "Abbb, 5, 20, false, true", "Abbb, 7, 20, false, false", "Abbb, 7, 20, true, true"
   })
-  void anOutdatedListOfVotersGivesNoMajority(
+  void aMajorityCountsByTheLatestListOfVoters(
       String letters, int theirVoters, long theirIndex, boolean hasMajority, boolean differs) {
     RecordAnswer.Builder own = RecordAnswer.newBuilder().setRecord(RecordHash.newBuilder().setHash(1));
     RecordAnswer.Builder other = RecordAnswer.newBuilder().setRecord(RecordHash.newBuilder().setHash(2));

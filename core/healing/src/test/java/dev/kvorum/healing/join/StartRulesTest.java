@@ -175,6 +175,14 @@ class StartRulesTest {
     assertThat(new StartRules(config(1, 2), own, false, answers, 0, 0).decide()).isEqualTo(new Decision.Wait(null));
   }
 
+  @Test
+  void aForcedMemberDoesNotWaitForTheLeaderOfThoseThatItHasRemoved() {
+    OwnLog own = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(1), List.of(2L, 3L, 4L), true, List.of());
+    Answers answers = new Answers(List.of(answer(2, running(2, voters(4).subList(1, 4)))), null);
+
+    assertThat(new StartRules(config(1, 4), own, false, answers, 0, 0).decide()).isInstanceOf(Decision.Start.class);
+  }
+
   /// What runs at the listed address of a removed member.
   private enum Former {
     SILENT, ETCD, EMPTY, DAMAGED, REMOVED, FORCED, OTHER_CLUSTER, OTHER_CLUSTER_STARTING, OLD_REPLICA,

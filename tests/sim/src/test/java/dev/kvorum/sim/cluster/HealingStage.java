@@ -84,7 +84,7 @@ final class HealingStage {
     await(() -> health.isHealthy() && cluster.leader() != null);
   }
 
-  /// Sends an operator's request once a second, because a cluster refuses changes of its members for a while.
+  /// Sends an operator's request once a second, because it goes to a random member and can be refused.
   void repeatUntil(Runnable request, BooleanSupplier isDone) {
     for (int i = 0; i < 30 && !isDone.getAsBoolean(); i++) {
       stage.scheduler.spawn(null, "operator", request);

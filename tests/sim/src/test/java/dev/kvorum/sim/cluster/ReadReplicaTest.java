@@ -270,7 +270,6 @@ class ReadReplicaTest {
     run.assertHeals();
   }
 
-  /// An operator's request goes to a random member.
   private List<Node> join(int count) {
     voters.forEach(node -> setLimit(node, count + 1));
     List<Node> replicas = Stream.generate(() -> run.cluster.addReadReplica(count + 1)).limit(count).toList();
