@@ -90,9 +90,11 @@ class Etcd3gw(Commands):
 
 
 def describe(error):
-    """The class of the error, and the most exact text."""
+    """The class of the error, its gRPC code if it has one, and the most exact text."""
     cause = error.__context__ or error
-    text = cause.details() if hasattr(cause, 'details') else getattr(error, 'detail_text', None) or error
+    if hasattr(cause, 'details'):
+        return f'{type(error).__name__} {cause.code().name} {cause.details()}'
+    text = getattr(error, 'detail_text', None) or error
     return f'{type(error).__name__} {text}'
 
 
