@@ -354,11 +354,10 @@ public final class Cluster {
     return nodes.stream().filter(node -> node.id() == id).findFirst().orElse(null);
   }
 
-  /// A request for votes waits for a sync. A leader of that term or a later one can raise the commit index meanwhile.
   private long committedByCandidate(Message.Vote request) {
     Node node = nodeOf(request.from());
     Member member = node == null ? null : node.member();
-    return node == null || member == null || node.lastLeaderTerm() >= request.term() ? 0 : member.committedIndex();
+    return member == null ? 0 : member.committedIndex();
   }
 
   Damage damage() {

@@ -92,7 +92,6 @@ public final class Node {
   /// The last ID under which an entry was applied here. A founder can lose power before its first entry is durable.
   private long idWithData;
 
-  private long lastLeaderTerm;
   private int lives;
   private long applyNanosPerCost;
   private long appliedCost;
@@ -157,11 +156,6 @@ public final class Node {
   /// The ID of the member that last ran here. Before the first start, it is the address.
   public long id() {
     return id;
-  }
-
-  /// The term of the last leader that this machine has known.
-  long lastLeaderTerm() {
-    return lastLeaderTerm;
   }
 
   public Phase phase() {
@@ -458,9 +452,6 @@ public final class Node {
     public void leaderChanged(long from, long to, long term) {
       scheduler.trace().event(scheduler.now(), process.name(), "leader", to, term);
       cluster.sawLeader(Node.this, to, term);
-      if (to != 0) {
-        lastLeaderTerm = term;
-      }
       if (to == id) {
         cluster.logs().leads(name, term);
       }

@@ -26,10 +26,13 @@ public final class VoteJudge {
   /// By candidate and term: what it has said of its log.
   private final Map<Long, Map<Long, Message.Vote>> asked = new HashMap<>();
 
+  /// By member: the highest term in which a leader has sent it a commit index.
+  private final Map<Long, Long> leaderTerms = new HashMap<>();
+
   /// @param found hears the promise that was broken, and how
   /// @param logs knows what voters hold
   /// @param names of members, by id
-  /// @param committed the commit index that the candidate had when it made the request; 0 if that is unknown
+  /// @param committed the present commit index of the candidate; 0 if that is unknown
   public VoteJudge(
       BiConsumer<String, String> found, LogJudge logs, LongFunction<String> names,
       ToLongFunction<Message.Vote> committed) {
@@ -47,6 +50,9 @@ public final class VoteJudge {
         judgeOneVote(asks.from(), asks.term(), asks.from());
         judgeConfiguration(asks);
       }
+      case Message.Append append -> leaderTerms.merge(append.to(), append.term(), Math::max);
+      case Message.Heartbeat heartbeat -> leaderTerms.merge(heartbeat.to(), heartbeat.term(), Math::max);
+      case Message.InstallSnapshot snapshot -> leaderTerms.merge(snapshot.to(), snapshot.term(), Math::max);
       case Message.VoteResponse answers when !answers.reject() -> {
         judgeOneVote(answers.from(), answers.term(), answers.to());
         judgeUpToDate(answers);
@@ -77,7 +83,11 @@ public final class VoteJudge {
     }
   }
 
+  /// A request for votes waits for a sync. A leader of that term or a later one can raise the commit index meanwhile.
   private void judgeConfiguration(Message.Vote asks) {
+    if (leaderTerms.getOrDefault(asks.from(), 0L) >= asks.term()) {
+      return;
+    }
     String candidate = names.apply(asks.from());
     Long change = logs.changeToApply(candidate, committed.applyAsLong(asks));
     if (change != null) {
