@@ -15,9 +15,9 @@ server_options="$jvm_options -XX:+UseCompactObjectHeaders $compiler
   -Dslf4j.provider=dev.kvorum.daemon.log.LogProvider -Dslf4j.internal.verbosity=ERROR
   -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled $buffers"
 
-# C1 compiles a method that was frequent in the training at its 64th call, and any other after the JVM's 200 calls. An
-# event loop is called only once, so its turns count.
-thresholds="-XX:Tier0InvokeNotifyFreqLog=6 -XX:Tier0ProfileDelayFactor=0.3 -XX:Tier3BackEdgeThreshold=1000"
+# C1 compiles a method that was frequent in the training at its eighth call. Any other needs the JVM's 200 calls, or
+# 1,000 without C2. An event loop is called only once, so its turns count.
+thresholds="-XX:Tier0InvokeNotifyFreqLog=3 -XX:Tier0ProfileDelayFactor=1 -XX:Tier3BackEdgeThreshold=1000"
 
 # With less memory, a member is small.
 small_kib=393216
@@ -117,7 +117,7 @@ choose_compilers() {
   choice=c1
   [ -n "$native_tls" ] || choice=c2
   case ${KVORUM_COMPILER:-$choice} in
-    c1) compiler_options="$thresholds -XX:TieredStopAtLevel=1" ;;
+    c1) compiler_options="$thresholds -XX:TieredStopAtLevel=1 -XX:Tier3InvocationThreshold=1000" ;;
     c2) compiler_options=$thresholds ;;
     *) fail "KVORUM_COMPILER takes c1 or c2, not $KVORUM_COMPILER" ;;
   esac

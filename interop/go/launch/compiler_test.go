@@ -40,7 +40,7 @@ func TestTheCompilerIsC1UnlessTheUserOrTheJDKsTLSNeedsC2(t *testing.T) {
 }
 
 // The JDK does not promise this use of its training data, so each new release must pass.
-// A method that the training has missed would be compiled only after 200 calls. So would all methods, if a JDK
+// A method that the training has missed would be compiled only after 1,000 calls. So would all methods, if a JDK
 // ignored the list in the start-up cache.
 func TestThePathOfAPutIsCompiledAfterFewPuts(t *testing.T) {
 	m := harness.NewMember(t, "ours", harness.Subject())
@@ -48,7 +48,7 @@ func TestThePathOfAPutIsCompiledAfterFewPuts(t *testing.T) {
 	m.Env = append(os.Environ(), "KVORUM_JAVA_OPTS=-Xbatch -Xlog:jit+compilation=debug:"+compiled)
 	m.Start(t)
 	client := m.Client(t)
-	for range 150 {
+	for range 20 {
 		_, err := client.Put(t.Context(), "key", "value")
 		harness.Must(t, err)
 	}
