@@ -1,5 +1,7 @@
 package dev.kvorum.healing.compare;
 
+import static dev.kvorum.state.membership.MembershipView.isMajority;
+
 import dev.kvorum.api.healingpb.Copy;
 import dev.kvorum.api.healingpb.RecordAnswer;
 import dev.kvorum.api.healingpb.RecordHash;
@@ -74,7 +76,7 @@ record Mismatch(Verdict verdict, String why) {
     if (!first.own().hasCopy()) {
       supporters.add(self);
     }
-    return decide(membership, votersOf(membership), witnesses, supporters);
+    return decide(membership, membership.voterIds(), witnesses, supporters);
   }
 
   /// The same for one record. A record is never rewritten, so one comparison is enough.
@@ -114,15 +116,7 @@ record Mismatch(Verdict verdict, String why) {
         .filter(other -> other.getAppliedIndex() > own.getAppliedIndex())
         .max(Comparator.comparingLong(RecordAnswer::getAppliedIndex))
         .map(RecordAnswer::getVoterIdsList)
-        .orElse(votersOf(membership));
-  }
-
-  static List<Long> votersOf(MembershipView membership) {
-    return membership.voters().stream().map(ClusterMember::id).toList();
-  }
-
-  private static boolean isMajority(List<Long> voters, Predicate<Long> counts) {
-    return voters.stream().filter(counts).count() > voters.size() / 2;
+        .orElse(membership.voterIds());
   }
 
   private static <T> List<Long> idsOf(Map<Long, T> byId, Predicate<T> condition) {

@@ -102,7 +102,7 @@ final class RecordDispute {
   private RecordAnswer read(Revision id) {
     RecordAnswer.Builder answer = RecordAnswer.newBuilder().setHasMajority(id.equals(won));
     answer.setAppliedIndex(local.appliedIndex());
-    answer.addAllVoterIds(Mismatch.votersOf(local.state().membership()));
+    answer.addAllVoterIds(local.state().membership().voterIds());
     try (KvView view = local.state().view()) {
       RevisionRange range = new RevisionRange(id, new Revision(id.main(), id.sub() + 1));
       SliceHasher.hash(view, range, view.compactRevision(), true).getRecordsList().forEach(answer::setRecord);

@@ -2,7 +2,6 @@ package dev.kvorum.healing.compare;
 
 import dev.kvorum.api.healingpb.SliceAnswer;
 import dev.kvorum.member.apply.AppliedPosition;
-import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MembershipView;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +55,7 @@ record SliceResult(
   /// voters that are no copies. One of the two can be its source.
   boolean confirms(long self, MembershipView membership) {
     List<Long> equal = agreeing();
-    List<Long> voters = membership.voters().stream().map(ClusterMember::id).toList();
+    List<Long> voters = membership.voterIds();
     return voters.stream().allMatch(id -> id == self || equal.contains(id))
         || equal.stream().filter(voters::contains).filter(id -> !answerOf(id).hasCopy()).count() >= 2;
   }

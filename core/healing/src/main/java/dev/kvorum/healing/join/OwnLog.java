@@ -43,7 +43,7 @@ public record OwnLog(
             .map(entry -> ConfChangeCodec.decodeV1(entry.data()))
             .filter(change -> change.type() == ConfChange.Type.REMOVE_NODE)
             .map(ConfChange.V1::nodeId);
-    List<Long> voters = membership.voters().stream().map(ClusterMember::id).toList();
+    List<Long> voters = membership.voterIds();
     List<TermRun> earlier = new TermsFile(disk, config, boot.clusterId(), boot.memberId()).read();
     return new OwnLog(
         boot.clusterId(), boot.memberId(), LogOutlines.of(boot.node().log(), earlier, applied),

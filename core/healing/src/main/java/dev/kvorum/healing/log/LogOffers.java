@@ -9,7 +9,6 @@ import dev.kvorum.member.request.Reply;
 import dev.kvorum.raft.RaftState;
 import dev.kvorum.raft.Status;
 import dev.kvorum.raft.tracker.Progress;
-import dev.kvorum.state.membership.ClusterMember;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +86,7 @@ public final class LogOffers {
   private List<Recipient> silentMembers(Status raft) {
     List<Long> ids =
         raft.state() == RaftState.CANDIDATE
-            ? local.knownMembers().voters().stream().map(ClusterMember::id).toList()
+            ? local.knownMembers().voterIds()
             : raft.progress().entrySet().stream()
                 .filter(each -> !each.getValue().recentActive())
                 .map(Map.Entry::getKey)

@@ -45,7 +45,16 @@ public record MembershipView(
 
   /// Whether the voters for whose ID `counts` holds are a majority.
   public boolean isQuorum(LongPredicate counts) {
-    return voters().stream().mapToLong(ClusterMember::id).filter(counts).count() > voters().size() / 2;
+    return isMajority(voterIds(), counts);
+  }
+
+  /// The same for any list of voters.
+  public static boolean isMajority(List<Long> voterIds, LongPredicate counts) {
+    return voterIds.stream().filter(counts::test).count() > voterIds.size() / 2;
+  }
+
+  public List<Long> voterIds() {
+    return voters().stream().map(ClusterMember::id).toList();
   }
 
   public List<ClusterMember> voters() {

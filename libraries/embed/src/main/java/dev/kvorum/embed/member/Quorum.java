@@ -1,7 +1,6 @@
 package dev.kvorum.embed.member;
 
 import dev.kvorum.member.Member;
-import dev.kvorum.state.membership.ClusterMember;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -29,7 +28,7 @@ record Quorum(List<HostedMember> members) {
 
   /// Whether most of the voters that `member` knows are in this process and `count`.
   boolean hasMajority(Member member, Predicate<HostedMember> count) {
-    List<Long> voters = member.membership().voters().stream().map(ClusterMember::id).toList();
+    List<Long> voters = member.membership().voterIds();
     return members.stream().filter(count).filter(hosted -> voters.contains(hosted.id())).count() > voters.size() / 2;
   }
 

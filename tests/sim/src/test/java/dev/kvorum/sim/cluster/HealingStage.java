@@ -86,7 +86,7 @@ final class HealingStage {
 
   /// Sends an operator's request once a second, because it goes to a random member and can be refused.
   void repeatUntil(Runnable request, BooleanSupplier isDone) {
-    for (int i = 0; i < 30 && !isDone.getAsBoolean(); i++) {
+    for (int i = 0; i < 20 && !isDone.getAsBoolean(); i++) {
       stage.scheduler.spawn(null, "operator", request);
       stage.pass(SECOND);
     }
