@@ -15,9 +15,13 @@ server_options="$jvm_options -XX:+UseCompactObjectHeaders $compiler
   -Dslf4j.provider=dev.kvorum.daemon.log.LogProvider -Dslf4j.internal.verbosity=ERROR
   -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled $buffers"
 
-# C1 compiles a method that was frequent in the training at its eighth call. Any other needs the JVM's 200 calls, or
-# 1,000 without C2. An event loop is called only once, so its turns count.
+# C1 compiles a method that was frequent in the training at its eighth call, and any other after the JVM's 200 calls.
+# An event loop is called only once, so its turns count.
 thresholds="-XX:Tier0InvokeNotifyFreqLog=3 -XX:Tier0ProfileDelayFactor=1 -XX:Tier3BackEdgeThreshold=1000"
+
+# Without C2, those other methods need 1,000 calls. A method that is not called for 10 ms leaves the compiler's queue
+# until its next eighth call, so that a cold member compiles its requests first.
+c1_alone="-XX:TieredStopAtLevel=1 -XX:Tier3InvocationThreshold=1000 -XX:TieredCompileTaskTimeout=10"
 
 # With less memory, a member is small.
 small_kib=393216
@@ -106,8 +110,9 @@ choose_collector() {
     -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 -XX:G1PeriodicGCInterval=300000
     -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:GCTimeRatio=3
     -XX:+ExplicitGCInvokesConcurrent -Dkvorum.heap.trim=true"
-  # With one processor, copying the same survivors again would use up the CPU quota of a period.
-  copies=5
+  # Small entries of the Raft log live for five collections, and would otherwise fill the old generation. With one
+  # processor, copying the same survivors again would use up the CPU quota of a period.
+  copies=6
   [ "$processors" -ne 1 ] || copies=0
   collector="$collector -XX:MaxTenuringThreshold=$copies"
 }
@@ -117,7 +122,7 @@ choose_compilers() {
   choice=c1
   [ -n "$native_tls" ] || choice=c2
   case ${KVORUM_COMPILER:-$choice} in
-    c1) compiler_options="$thresholds -XX:TieredStopAtLevel=1 -XX:Tier3InvocationThreshold=1000" ;;
+    c1) compiler_options="$thresholds $c1_alone" ;;
     c2) compiler_options=$thresholds ;;
     *) fail "KVORUM_COMPILER takes c1 or c2, not $KVORUM_COMPILER" ;;
   esac
