@@ -35,7 +35,10 @@ public final class ActivityRecorder {
   private static final long INTERVAL_MILLIS = 10_000;
   private static final int SAMPLE_WEIGHT = 32;
   private static final int LARGE_BYTES = 32 << 10;
-  private static final int BATCH_SAMPLES = 256;
+
+  /// A larger batch can use up what a small CPU quota leaves of its period.
+  private static final int BATCH_SAMPLES = 64;
+
   private static final int QUEUED_SAMPLES_MAX = 8_192;
 
   private final Clock clock;

@@ -8,6 +8,7 @@ import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.raft.Message;
 import dev.kvorum.raft.RawNode;
+import dev.kvorum.state.membership.MembershipView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -222,8 +223,7 @@ public final class PlannedStop {
   }
 
   private boolean reachesQuorum() {
-    List<Long> voters = node.confState().voters();
-    return voters.stream().filter(id -> id == node.id() || isConnected(id)).count() > voters.size() / 2;
+    return MembershipView.isMajority(node.confState().voters(), id -> id == node.id() || isConnected(id));
   }
 
   private void giveUp(String why) {

@@ -4,7 +4,7 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.raft.RawNode;
-import java.util.List;
+import dev.kvorum.state.membership.MembershipView;
 
 /// Why a proposal was not answered in time, as far as this member can tell. Owned by the raft loop.
 final class TimeoutCause {
@@ -38,9 +38,8 @@ final class TimeoutCause {
   }
 
   private boolean hasQuorumSince(long sinceNanos) {
-    List<Long> voters = node.confState().voters();
-    long connected = voters.stream().filter(voter -> voter == node.id() || isActiveSince(voter, sinceNanos)).count();
-    return connected >= voters.size() / 2 + 1;
+    return MembershipView.isMajority(
+        node.confState().voters(), voter -> voter == node.id() || isActiveSince(voter, sinceNanos));
   }
 
   private boolean isActiveSince(long member, long sinceNanos) {

@@ -28,8 +28,7 @@ record Quorum(List<HostedMember> members) {
 
   /// Whether most of the voters that `member` knows are in this process and `count`.
   boolean hasMajority(Member member, Predicate<HostedMember> count) {
-    List<Long> voters = member.membership().voterIds();
-    return members.stream().filter(count).filter(hosted -> voters.contains(hosted.id())).count() > voters.size() / 2;
+    return member.membership().isQuorum(id -> members.stream().filter(count).anyMatch(hosted -> hosted.id() == id));
   }
 
   /// The connected leader of the newest term, or null.
