@@ -46,11 +46,12 @@ final class Training {
       List.of("--scrub-bytes-per-second=134217728", "--hash-compare-interval=1s", "--backend-batch-interval=1ms");
 
   /// With these, the work of each tick and each round passes the thresholds of `dist/pack` within [#IDLE_MILLIS].
-  /// A slow disk would allow no election in that time.
+  /// With shorter ticks, or with syncs, a busy machine would have elections and HTTP questions between the members all
+  /// the time, and those rare paths would count as frequent.
   private static final List<String> SHORT_TICKS =
-      List.of("--heartbeat-interval=2", "--election-timeout=20", "--unsafe-no-fsync");
+      List.of("--heartbeat-interval=5", "--election-timeout=50", "--unsafe-no-fsync");
 
-  private static final long IDLE_MILLIS = 4_000;
+  private static final long IDLE_MILLIS = 12_000;
   private static final int MEMBERS = 3;
   private static final long START_MILLIS_MAX = 60_000;
   private static final long CLIENTS_SECONDS_MAX = 400;

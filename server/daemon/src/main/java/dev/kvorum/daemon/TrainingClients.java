@@ -24,6 +24,7 @@ import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.RequestOp;
 import dev.kvorum.api.etcdserverpb.SnapshotRequest;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
+import dev.kvorum.api.etcdserverpb.StatusResponse;
 import dev.kvorum.api.etcdserverpb.TxnRequest;
 import dev.kvorum.api.etcdserverpb.WatchCancelRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
@@ -260,12 +261,13 @@ final class TrainingClients {
 
   private void load() throws IOException, InterruptedException {
     CountDownLatch ended = new CountDownLatch(CONNECTIONS * (IN_FLIGHT + 1));
+    ManagedChannel leader = connectToLeader();
     for (int i = 0; i < CONNECTIONS; i++) {
       ManagedChannel channel = connect(ports.getFirst());
       if (i % 4 == 0) {
         watch(channel);
       }
-      keepAlive(channel, ended);
+      keepAlive(leader, ended);
       for (int j = 0; j < IN_FLIGHT; j++) {
         new Controller(KVGrpc.newStub(channel), i * IN_FLIGHT + j, ended).next();
       }
@@ -277,6 +279,19 @@ final class TrainingClients {
     if (FAILED.get() > CONNECTIONS * IN_FLIGHT * REQUESTS / 2) {
       throw new IllegalStateException("most requests have failed: " + FAILED);
     }
+  }
+
+  /// A follower forwards each renewal over HTTP/1. If that path counted as frequent, a member would compile it in
+  /// bursts for its probes of other members.
+  private ManagedChannel connectToLeader() {
+    for (int port : ports) {
+      ManagedChannel channel = connect(port);
+      StatusResponse status = MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());
+      if (status.getLeader() == status.getHeader().getMemberId()) {
+        return channel;
+      }
+    }
+    return channels.getLast(); // during an election
   }
 
   /// Renews a lease as soon as the last renewal is answered.
