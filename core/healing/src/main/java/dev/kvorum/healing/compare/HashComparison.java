@@ -26,7 +26,6 @@ public final class HashComparison {
   private final SnapshotGuard guard;
   private final long intervalNanos;
   private long pauseNanos;
-  private boolean hasAgreed;
   private @Nullable RevisionRange suspect;
   /// The revision at which the last round began; 0 before the first round.
   private long lastRevision;
@@ -111,13 +110,14 @@ public final class HashComparison {
         });
   }
 
-  /// After a start, other members may not be ready yet. The pause doubles until they agree or it is the interval.
+  /// After a start, the pause doubles until it is the interval. Other members may not be ready for the first rounds. In
+  /// a new cluster, these rounds also run the code while slices are small: cold code would take tens of milliseconds
+  /// for a full slice, on all members at once.
   private void endRound(Round round) {
     suspect = round.suspect();
-    boolean isFirstAgreement = round.isUnanimous() && !hasAgreed;
-    hasAgreed |= round.isUnanimous();
-    pauseNanos = round.isUnanimous() || pauseNanos > intervalNanos / 2 ? intervalNanos : 2 * pauseNanos;
-    long delayNanos = isFirstAgreement ? FirstPause.nanos(local.memberId(), intervalNanos) : pauseNanos;
+    boolean isGrowing = pauseNanos < intervalNanos;
+    pauseNanos = pauseNanos > intervalNanos / 2 ? intervalNanos : 2 * pauseNanos;
+    long delayNanos = isGrowing ? FirstPause.nanos(local.memberId(), pauseNanos) : pauseNanos;
     local.loop().schedule(delayNanos, this::beginRound);
   }
 }

@@ -16,7 +16,6 @@ final class Round {
   private final long pauseNanos;
   private @Nullable RevisionRange suspect;
   private boolean hasReported;
-  private boolean isUnanimous = true;
   private boolean hasConfirmed = true;
 
   /// @param pauseNanos between two slices of a range
@@ -30,11 +29,6 @@ final class Round {
   /// The first slice in which a member has differed, or null.
   @Nullable RevisionRange suspect() {
     return suspect;
-  }
-
-  /// Whether all members have agreed in all slices.
-  boolean isUnanimous() {
-    return isUnanimous;
   }
 
   /// Whether [SliceResult#confirms] was true of all slices so far.
@@ -63,7 +57,6 @@ final class Round {
   }
 
   private void examine(SliceResult first, Runnable done) {
-    isUnanimous &= first.agreeing().size() == local.state().membership().members().size() - 1;
     hasConfirmed &= first.confirms(local.memberId(), local.state().membership());
     if (first.differing().isEmpty() || !service.takesPart()) {
       done.run();
