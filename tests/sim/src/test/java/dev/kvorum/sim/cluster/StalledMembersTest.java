@@ -109,11 +109,20 @@ class StalledMembersTest {
     assertThat(renewAndWait(stage, nodes.getFirst(), 1)).containsExactly(0L);
   }
 
-  /// The followers commit sooner than the leader can apply, so each renewal waits for up to two of its syncs.
+  /// The followers commit sooner than the leader can apply, so each renewal waits for several of its syncs. A forwarded
+  /// renewal must not wait for them twice.
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aRenewalThatArrivesInTimeKeepsItsLeaseBehindASlowWal(boolean isForwarded) {
-    PlacementStage placed = new PlacementStage(1, 0, 0, 0);
+  @ValueSource(longs = {1, 2, 3, 4, 5})
+  void aRenewalThatArrivesInTimeKeepsItsLeaseBehindASlowWal(long seed) {
+    long directNanos = renewBehindASlowWal(seed, false);
+    long forwardedNanos = renewBehindASlowWal(seed, true);
+
+    assertThat(forwardedNanos).isLessThan(directNanos + SECOND / 10);
+  }
+
+  /// Renews a lease 0.2 s before its end, checks the answer, and returns how long that took.
+  private static long renewBehindASlowWal(long seed, boolean isForwarded) {
+    PlacementStage placed = new PlacementStage(seed, 0, 0, 0);
     Node leader = placed.leader();
     Node asked = isForwarded ? placed.follower(0) : leader;
     placed.stage.ask(leader, new Request.LeaseGrant(2, 1));
@@ -121,11 +130,13 @@ class StalledMembersTest {
 
     putTenTimesASecond(placed, 18, () -> false);
     List<Long> ttls = new ArrayList<>();
+    long askedNanos = placed.stage.scheduler.now();
     new KeepAliveStream(asked, "test", response -> ttls.add(response.ttlSeconds())).renew(1);
-    putTenTimesASecond(placed, 15, () -> !ttls.isEmpty());
+    putTenTimesASecond(placed, 30, () -> !ttls.isEmpty());
 
     assertThat(ttls).as("the TTL, less the wait").containsExactly(1L);
     assertThat(Stage.leads(leader)).isTrue();
+    return placed.stage.scheduler.now() - askedNanos;
   }
 
   private static void putTenTimesASecond(PlacementStage placed, int count, BooleanSupplier isOver) {
