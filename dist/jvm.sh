@@ -144,9 +144,21 @@ native_tls=
 ! allows_native_tls || native_tls=-Dkvorum.tls.native=true
 native_libraries=-Djava.library.path=$home/lib
 
+# Whether the user has selected a collector. The JVM refuses to start with two.
+has_users_collector() {
+  for option in ${KVORUM_JAVA_OPTS:-}; do
+    case $option in
+      -XX:+Use*GC) return 0 ;;
+    esac
+  done
+  return 1
+}
+tool_collector=
+has_users_collector || tool_collector=-XX:+UseSerialGC
+
 # A tool mostly runs for a tenth of a second, in which compiling costs more than it gains. The same holds for the code
 # that the JDK generates for reflective calls.
-tool_options="$jvm_options -XX:+UseSerialGC -XX:CompileThresholdScaling=10 -Djdk.reflect.useNativeAccessorOnly=true"
+tool_options="$jvm_options $tool_collector -XX:CompileThresholdScaling=10 -Djdk.reflect.useNativeAccessorOnly=true"
 # etcdctl waits for servers, and needs no C2. Profiles from the training would start compilations that come too late.
 etcdctl_options="$tool_options -XX:TieredStopAtLevel=1 -XX:-AOTRecordTraining -XX:-AOTReplayTraining $native_tls"
 # SIGHUP, SIGINT, SIGQUIT and SIGTERM kill the process, which a calling shell can tell from an exit status.

@@ -10,8 +10,8 @@ buffers="-Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=7 -Dio.g
 # keeps unless it is told to trim.
 compiler="-XX:FreqInlineSize=100 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=8 -XX:TrimNativeHeapInterval=10000"
 
-# The start-up cache is tied to these options.
-server_options="$jvm_options -XX:+UseCompactObjectHeaders $compiler
+# The start-up cache is tied to these options. Experimental options are unlocked for the user's own, too.
+server_options="$jvm_options -XX:+UnlockExperimentalVMOptions -XX:+UseCompactObjectHeaders $compiler
   -Dslf4j.provider=dev.kvorum.daemon.log.LogProvider -Dslf4j.internal.verbosity=ERROR
   -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled $buffers"
 
@@ -78,10 +78,13 @@ divide_memory() {
   heap_options="-Xmx${heap_kib}k -XX:MaxDirectMemorySize=$((heap_kib / 4))k -XX:ReservedCodeCacheSize=${code_kib}k
     -Dkvorum.memory.limit=$((memory_kib * 1024))"
   limit_threads
-  case ${KVORUM_JAVA_OPTS:-} in
-    *-XX:+Use*GC*) ;; # the user's own, without our options for it
-    *) choose_collector ;;
-  esac
+  has_users_collector || choose_collector
+  # The JVM refuses a minimum above the initial size that was chosen here.
+  for option in ${KVORUM_JAVA_OPTS:-}; do
+    case $option in
+      -XX:MinHeapSize=*) heap_options="$heap_options -XX:InitialHeapSize=${option#*=}" ;;
+    esac
+  done
 }
 
 # Limits the threads of the collector and the compilers on a machine that has too many processors for heap_kib. The
@@ -108,7 +111,7 @@ choose_collector() {
     -XX:NewSize=12m -XX:MaxNewSize=${young_kib}k -XX:TargetSurvivorRatio=90 -XX:G1ConcRefinementThreads=0
     -XX:InitialHeapSize=28m -XX:MinHeapSize=24m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=50
     -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 -XX:G1PeriodicGCInterval=300000
-    -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:GCTimeRatio=3
+    -XX:G1ExpandByPercentOfAvailable=0 -XX:GCTimeRatio=3
     -XX:+ExplicitGCInvokesConcurrent -Dkvorum.heap.trim=true"
   # Small entries of the Raft log live for five collections, and would otherwise fill the old generation. With one
   # processor, copying the same survivors again would use up the CPU quota of a period.
@@ -127,6 +130,9 @@ choose_compilers() {
     *) fail "KVORUM_COMPILER takes c1 or c2, not $KVORUM_COMPILER" ;;
   esac
   # `etcdctl doctor` recommends C2 to a busy member, unless the user has chosen or the member is too small for it.
+  case ${KVORUM_JAVA_OPTS:-} in
+    *-XX:TieredStopAtLevel=* | *-XX:-TieredCompilation*) return 0 ;;
+  esac
   if [ -z "${KVORUM_COMPILER:-}" ] && [ "$choice" = c1 ] && [ "$processors" -ne 1 ] &&
     [ "${memory_kib:-$small_kib}" -ge "$small_kib" ]; then
     compiler_options="$compiler_options -Dkvorum.may.add.c2=true"

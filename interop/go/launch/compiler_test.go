@@ -21,6 +21,7 @@ func TestTheCompilerIsC1UnlessTheUserOrTheJDKsTLSNeedsC2(t *testing.T) {
 		{"383m", "8", "", "", "1", false},
 		{"2g", "1", "", "c2", "4", false},
 		{"2g", "8", "", "c1", "1", false},
+		{"2g", "2", "-XX:TieredStopAtLevel=4", "", "4", false},
 		{"2g", "2", "-Dkvorum.tls.native=false", "", "4", false},
 	} {
 		options := "KVORUM_JAVA_OPTS=-XX:ActiveProcessorCount=" + c.processors + " " + c.option +
