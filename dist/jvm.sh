@@ -144,17 +144,16 @@ native_tls=
 ! allows_native_tls || native_tls=-Dkvorum.tls.native=true
 native_libraries=-Djava.library.path=$home/lib
 
-# Whether the user has selected a collector. The JVM refuses to start with two.
-has_users_collector() {
-  for option in ${KVORUM_JAVA_OPTS:-}; do
-    case $option in
-      -XX:+Use*GC) return 0 ;;
-    esac
-  done
-  return 1
-}
-tool_collector=
-has_users_collector || tool_collector=-XX:+UseSerialGC
+# The JVM refuses to start with two collectors, so the user's replaces the launcher's.
+users_collector=
+for option in ${KVORUM_JAVA_OPTS:-}; do
+  case $option in
+    -XX:+UseSerialGC | -XX:+UseParallelGC | -XX:+UseG1GC | -XX:+UseZGC | -XX:+UseShenandoahGC | -XX:+UseEpsilonGC)
+      users_collector=$option
+      ;;
+  esac
+done
+tool_collector=${users_collector:--XX:+UseSerialGC}
 
 # A tool mostly runs for a tenth of a second, in which compiling costs more than it gains. The same holds for the code
 # that the JDK generates for reflective calls.

@@ -78,7 +78,7 @@ divide_memory() {
   heap_options="-Xmx${heap_kib}k -XX:MaxDirectMemorySize=$((heap_kib / 4))k -XX:ReservedCodeCacheSize=${code_kib}k
     -Dkvorum.memory.limit=$((memory_kib * 1024))"
   limit_threads
-  has_users_collector || choose_collector
+  [ -n "$users_collector" ] || choose_collector
   # The JVM refuses a minimum above the initial size that was chosen here.
   for option in ${KVORUM_JAVA_OPTS:-}; do
     case $option in
