@@ -126,19 +126,26 @@ jvm_options="-Xlog:disable -Xlog:all=off -Xlog:jfr+event=error,jfr+system+event=
   --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
   -Dfile.encoding=UTF-8 -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8"
 
+# The user's options, with those of the files that they name. The launchers choose their own options by these, and give
+# the JVM the variable as it is.
+users_options=
+for option in ${KVORUM_JAVA_OPTS:-}; do
+  case $option in
+    @*) options_file=${option#@} ;;
+    -XX:VMOptionsFile=*) options_file=${option#*=} ;;
+    *) options_file= ;;
+  esac
+  [ ! -f "$options_file" ] || option=$(sed -e 's/^#.*//' -e 's/[[:space:]]#.*//' <"$options_file" | tr -d "\"'\r")
+  users_options="$users_options $option"
+done
+
 # Whether the server and etcdctl may use the native libraries for TLS. These would ignore the settings of the JDK's TLS,
 # and the security policy of another Java.
 allows_native_tls() {
   has_own_runtime || return
-  for option in ${KVORUM_JAVA_OPTS:-}; do
-    case $option in
-      @*) [ ! -f "${option#@}" ] || option=$(cat "${option#@}") ;;
-      -XX:VMOptionsFile=*) [ ! -f "${option#*=}" ] || option=$(cat "${option#*=}") ;;
-    esac
-    case $option in
-      *-Djdk.tls.* | *-Djavax.net.* | *-Djava.security.properties* | *-Dkvorum.tls.native=false*) return 1 ;;
-    esac
-  done
+  case $users_options in
+    *-Djdk.tls.* | *-Djavax.net.* | *-Djava.security.properties* | *-Dkvorum.tls.native=false*) return 1 ;;
+  esac
 }
 native_tls=
 ! allows_native_tls || native_tls=-Dkvorum.tls.native=true
@@ -146,7 +153,7 @@ native_libraries=-Djava.library.path=$home/lib
 
 # The JVM refuses to start with two collectors, so the user's replaces the launcher's.
 users_collector=
-for option in ${KVORUM_JAVA_OPTS:-}; do
+for option in $users_options; do
   case $option in
     -XX:+UseSerialGC | -XX:+UseParallelGC | -XX:+UseG1GC | -XX:+UseZGC | -XX:+UseShenandoahGC | -XX:+UseEpsilonGC)
       users_collector=$option

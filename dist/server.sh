@@ -39,9 +39,9 @@ find_resources() {
     find_memory
   fi
   fit_into_resource_limits 128
-  case ${KVORUM_JAVA_OPTS:-} in
+  case $users_options in
     *-XX:ActiveProcessorCount=[1-9]*)
-      processors=${KVORUM_JAVA_OPTS##*-XX:ActiveProcessorCount=}
+      processors=${users_options##*-XX:ActiveProcessorCount=}
       processors=${processors%%[!0-9]*}
       ;;
     *) find_processors ;;
@@ -80,7 +80,7 @@ divide_memory() {
   limit_threads
   [ -n "$users_collector" ] || choose_collector
   # The JVM refuses a minimum above the initial size that was chosen here.
-  for option in ${KVORUM_JAVA_OPTS:-}; do
+  for option in $users_options; do
     case $option in
       -XX:MinHeapSize=*) heap_options="$heap_options -XX:InitialHeapSize=${option#*=}" ;;
     esac
@@ -130,7 +130,7 @@ choose_compilers() {
     *) fail "KVORUM_COMPILER takes c1 or c2, not $KVORUM_COMPILER" ;;
   esac
   # `etcdctl doctor` recommends C2 to a busy member, unless the user has chosen or the member is too small for it.
-  case ${KVORUM_JAVA_OPTS:-} in
+  case $users_options in
     *-XX:TieredStopAtLevel=* | *-XX:-TieredCompilation*) return 0 ;;
   esac
   if [ -z "${KVORUM_COMPILER:-}" ] && [ "$choice" = c1 ] && [ "$processors" -ne 1 ] &&

@@ -63,8 +63,7 @@ func TestThePathOfAPutIsCompiledAfterFewPuts(t *testing.T) {
 }
 
 func TestASettingOfTheJDKsTLSTurnsTheNativeLibrariesOff(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "options")
-	harness.Must(t, os.WriteFile(file, []byte("-Xss1m\n-Djdk.tls.namedGroups=x25519\n"), 0o644))
+	file := optionsFile(t, "-Xss1m\n-Djdk.tls.namedGroups=x25519\n")
 	for option, native := range map[string]bool{
 		"-Xss1m":                               true,
 		"-Djdk.tls.client.cipherSuites=any":    false,

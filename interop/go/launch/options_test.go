@@ -1,6 +1,9 @@
 package launch
 
 import (
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"kvorum.dev/interop/harness"
@@ -16,9 +19,29 @@ func TestTheUsersOptionsDoNotConflictWithTheLaunchers(t *testing.T) {
 		{"etcdutl", "2g", "-XX:+UseParallelGC"},
 		{"bolt", "2g", "-XX:+UseG1GC"},
 	} {
-		env := []string{"KVORUM_MEMORY=" + c.memory, "KVORUM_JAVA_OPTS=" + c.options + " -version"}
-		if o := harness.Run(patience, "", env, harness.SubjectTool(c.program), "--name=unused"); o.Status != 0 {
-			t.Errorf("%v: status %d\n%s", c, o.Status, o.Stderr)
+		file := optionsFile(t, strings.ReplaceAll(c.options, " ", "\r\n")+"\r\n")
+		for _, options := range []string{c.options, "@" + file, "-XX:VMOptionsFile=" + file} {
+			env := []string{"KVORUM_MEMORY=" + c.memory, "KVORUM_JAVA_OPTS=" + options + " -version"}
+			if o := harness.Run(patience, "", env, harness.SubjectTool(c.program), "--name=unused"); o.Status != 0 {
+				t.Errorf("%v as %s: status %d\n%s", c, options, o.Status, o.Stderr)
+			}
 		}
 	}
+}
+
+func TestACommentInAFileOfOptionsIsNoOption(t *testing.T) {
+	file := optionsFile(t, "# -XX:+UseZGC\n\"-XX:+UseParallelGC\" # or -XX:+UseSerialGC\n")
+	env := []string{"KVORUM_JAVA_OPTS=@" + file + " -Xlog:gc:stderr -version"}
+	for _, program := range []string{"etcd", "etcdctl"} {
+		o := harness.Run(patience, "", env, harness.SubjectTool(program), "--name=unused")
+		if o.Status != 0 || !strings.Contains(o.Stderr, "Using Parallel") {
+			t.Errorf("%s: status %d\n%s", program, o.Status, o.Stderr)
+		}
+	}
+}
+
+func optionsFile(t *testing.T, text string) string {
+	file := filepath.Join(t.TempDir(), "options")
+	harness.Must(t, os.WriteFile(file, []byte(text), 0o644))
+	return file
 }

@@ -2,7 +2,7 @@ package dev.kvorum.healing;
 
 import dev.kvorum.bolt.PageScrub;
 import dev.kvorum.env.CorruptionException;
-import dev.kvorum.healing.compare.FirstPause;
+import dev.kvorum.healing.compare.StaggeredPauses;
 import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.wal.WalScrub;
@@ -43,7 +43,7 @@ final class Scrubber {
   /// Begins with a pause, because the start has verified all files. Any thread.
   void start() {
     if (bytesPerSecond > 0) {
-      schedulePass(FirstPause.nanos(local.memberId(), pauseNanos()));
+      schedulePass(StaggeredPauses.stagger(local.memberId(), pauseNanos()));
     }
   }
 

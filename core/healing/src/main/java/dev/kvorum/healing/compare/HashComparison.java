@@ -25,7 +25,7 @@ public final class HashComparison {
   private final RecordDispute dispute;
   private final SnapshotGuard guard;
   private final long intervalNanos;
-  private long pauseNanos;
+  private final StaggeredPauses pauses;
   private @Nullable RevisionRange suspect;
   /// The revision at which the last round began; 0 before the first round.
   private long lastRevision;
@@ -42,7 +42,7 @@ public final class HashComparison {
     this.dispute = new RecordDispute(local, copies, this::report);
     this.guard = new SnapshotGuard(local, copies, dispute);
     this.intervalNanos = local.config().healing().compareNanos();
-    this.pauseNanos = Math.min(intervalNanos, local.electionNanos());
+    this.pauses = new StaggeredPauses(local.memberId(), local.electionNanos(), intervalNanos);
   }
 
   /// On the apply loop, whatever the options are: a member that does not compare still answers.
@@ -51,7 +51,7 @@ public final class HashComparison {
     states.restart();
     if (intervalNanos > 0) {
       new Confirmation(local, service, copies, () -> new Round(local, service, this::report, 0)).start();
-      local.loop().schedule(pauseNanos, this::beginRound);
+      local.loop().schedule(pauses.nominalNanos(), this::beginRound);
     }
   }
 
@@ -79,7 +79,7 @@ public final class HashComparison {
 
   private void beginRound() {
     if (!service.takesPart()) {
-      local.loop().schedule(pauseNanos, this::beginRound);
+      local.loop().schedule(pauses.nominalNanos(), this::beginRound);
     } else if (local.state().membership().members().size() < 2) {
       local.loop().schedule(intervalNanos, this::beginRound);
     } else {
@@ -110,14 +110,11 @@ public final class HashComparison {
         });
   }
 
-  /// After a start, the pause doubles until it is the interval. Other members may not be ready for the first rounds. In
-  /// a new cluster, these rounds also run the code while slices are small: cold code would take tens of milliseconds
-  /// for a full slice, on all members at once.
+  /// The first rounds follow each other sooner, because other members may not have been ready for the last. In a new
+  /// cluster, these rounds also run the code while slices are small: cold code would take tens of milliseconds for a
+  /// full slice, on all members at once.
   private void endRound(Round round) {
     suspect = round.suspect();
-    boolean isGrowing = pauseNanos < intervalNanos;
-    pauseNanos = pauseNanos > intervalNanos / 2 ? intervalNanos : 2 * pauseNanos;
-    long delayNanos = isGrowing ? FirstPause.nanos(local.memberId(), pauseNanos) : pauseNanos;
-    local.loop().schedule(delayNanos, this::beginRound);
+    local.loop().schedule(pauses.nextNanos(), this::beginRound);
   }
 }
