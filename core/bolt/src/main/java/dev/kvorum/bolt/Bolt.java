@@ -64,16 +64,22 @@ public final class Bolt implements AutoCloseable {
       if (!options.readOnly()) {
         takeListedPages(pages, meta);
         if (checked != null) {
-          checksums = new Checksums(this, disk, checked, proveFreePages(pages, meta));
+          checksums = new Checksums(this, disk, checked, pages, meta);
+          freeAllExcept(checksums.table().used(), pages, meta);
           checksums.verifyOpened(pages, meta);
         } else if (listSpan == 0 || meta.pageCount() < PROVEN_LATER_PAGES_MIN) {
           proveFreePages(pages, meta);
         }
       }
-      this.newest = new Committed(meta, pages.verifyingReads(checksums), mapped, freePages.size(), 0);
+      Pages read = pages.verifyingReads(checksums);
+      boolean isUnread = checksums != null && checksums.isFromJournal();
+      this.newest = new Committed(meta, isUnread ? read.verifyingAll() : read, mapped, freePages.size(), 0);
       this.pageWriter = new PageWriter(this);
     } catch (IOException | RuntimeException e) {
       mapped.release();
+      if (checksums != null) {
+        checksums.close();
+      }
       throw e;
     }
   }
@@ -86,7 +92,8 @@ public final class Bolt implements AutoCloseable {
     return open(disk, file, options, null);
   }
 
-  /// The same, with [Checksums] unless `checked` is null or the file is read-only. Then it reads all pages in use.
+  /// The same, with [Checksums] unless `checked` is null or the file is read-only. Then it reads all pages in use,
+  /// or else the [ChecksumJournal]. In that case, readers of the opened state verify each page that they enter.
   ///
   /// @throws dev.kvorum.env.CorruptionException also when a page has changed since it was written
   public static Bolt open(Disk disk, Path file, BoltOptions options, @Nullable ChecksumOptions checked)
@@ -121,10 +128,11 @@ public final class Bolt implements AutoCloseable {
 
   /// Free is what is not reachable, whether the file has a list or not: only the walk proves that a page has one use,
   /// and a list that contradicts it would have live pages overwritten.
-  ///
-  /// @return the pages in use
-  private PageSet proveFreePages(Pages pages, Meta meta) throws CorruptionException {
-    PageSet reached = PageWalk.used(pages, meta);
+  private void proveFreePages(Pages pages, Meta meta) throws CorruptionException {
+    freeAllExcept(PageWalk.used(pages, meta), pages, meta);
+  }
+
+  private void freeAllExcept(PageSet reached, Pages pages, Meta meta) throws CorruptionException {
     for (long id = freePages.next(0); id >= 0; id = freePages.next(id + 1)) {
       if (reached.contains(id)) {
         throw pages.corrupt(id * pageSize, "page " + id + ": reachable freed");
@@ -136,7 +144,6 @@ public final class Bolt implements AutoCloseable {
       }
     }
     proven = true;
-    return reached;
   }
 
   private void recordFreelistIfWanted() throws IOException {

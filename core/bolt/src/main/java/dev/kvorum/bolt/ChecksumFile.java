@@ -29,7 +29,14 @@ final class ChecksumFile implements AutoCloseable {
   /// @param current a state that the database has reached
   /// @param pending the state that the database was about to reach, or [StateChecksum#NONE]
   /// @param isDatabaseReplaced whether the database has become another file, while this file has not
-  record Saved(StateChecksum current, StateChecksum pending, boolean isDatabaseReplaced) {
+  /// @param isSameDatabase whether the database is known to be the file that it was
+  record Saved(StateChecksum current, StateChecksum pending, boolean isDatabaseReplaced, boolean isSameDatabase) {
+    /// Whether `found` is a saved state in every respect.
+    boolean has(StateChecksum found) {
+      StateChecksum expected = expectedFor(found);
+      return expected != null && expected.version() == found.version() && expected.digest().equals(found.digest());
+    }
+
     /// The saved state that `found` must equal. Returns null if another program has written the database.
     @Nullable StateChecksum expectedFor(StateChecksum found) {
       if (pending.hasMetaPagesOf(found) && pending.digest().equals(found.digest())) {
@@ -63,9 +70,11 @@ final class ChecksumFile implements AutoCloseable {
       if (in.flip().getLong() != MAGIC || in.getInt(CHECKED_BYTES) != checksum(in)) {
         return null;
       }
-      boolean isSameDatabase = in.getLong() == disk.createdNanos(options.database());
+      long created = disk.createdNanos(options.database());
+      boolean hasSameTime = in.getLong() == created;
       boolean isSameFile = in.getLong() == disk.createdNanos(options.file());
-      return new Saved(StateChecksum.read(in), StateChecksum.read(in), isSameFile && !isSameDatabase);
+      return new Saved(
+          StateChecksum.read(in), StateChecksum.read(in), isSameFile && !hasSameTime, hasSameTime && created != 0);
     } catch (IOException unreadable) {
       return null;
     }

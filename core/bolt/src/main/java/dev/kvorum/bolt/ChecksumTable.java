@@ -25,6 +25,10 @@ final class ChecksumTable {
     this.used = used;
   }
 
+  static ChecksumTable empty(int pageSize) {
+    return new ChecksumTable(pageSize, new PageSet());
+  }
+
   /// Reads all pages of `used`, and takes over that set.
   static ChecksumTable read(DiskFile file, int pageSize, PageSet used) throws IOException {
     ChecksumTable table = new ChecksumTable(pageSize, used);
@@ -49,12 +53,14 @@ final class ChecksumTable {
   /// @param pages whole pages, from index 0 to the limit
   void add(long firstId, ByteBuffer pages) {
     for (int i = 0; i < pages.limit() / pageSize; i++) {
-      long id = firstId + i;
-      int checksum = checksum(pages, i);
-      chunkFor(id)[(int) (id % CHUNK_PAGES)] = checksum;
-      digest = digest.plus(id, checksum);
-      used.add(id);
+      add(firstId + i, checksum(pages, i));
     }
+  }
+
+  void add(long id, int checksum) {
+    chunkFor(id)[(int) (id % CHUNK_PAGES)] = checksum;
+    digest = digest.plus(id, checksum);
+    used.add(id);
   }
 
   /// Keeps the entry, for the readers of older states.

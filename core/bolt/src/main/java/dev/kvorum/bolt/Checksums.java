@@ -3,6 +3,7 @@ package dev.kvorum.bolt;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disk;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,9 @@ public final class Checksums {
   private final Bolt bolt;
   private final ChecksumOptions options;
   private final ChecksumFile file;
+  private final ChecksumJournal journal;
   private final ChecksumTable table;
+  private final boolean isFromJournal;
   private final AtomicReference<@Nullable CorruptionException> finding = new AtomicReference<>();
   private volatile @Nullable Listener listener;
   private StateChecksum current = StateChecksum.NONE;
@@ -33,19 +36,52 @@ public final class Checksums {
     void notSaved(IOException failure);
   }
 
-  Checksums(Bolt bolt, Disk disk, ChecksumOptions options, PageSet used) throws IOException {
+  /// Takes the checksums of the state `meta` from the journal if that can be trusted, and otherwise from the pages.
+  Checksums(Bolt bolt, Disk disk, ChecksumOptions options, Pages pages, Meta meta) throws IOException {
     this.bolt = bolt;
     this.options = options;
     this.file = new ChecksumFile(disk, options);
-    this.table = ChecksumTable.read(bolt.file(), bolt.pageSize(), used);
+    this.journal = new ChecksumJournal(disk, journalOf(options.file()));
     this.ownsFile = bolt.path().equals(options.database());
+    ChecksumTable replayed = null;
+    try {
+      replayed = isJournaled(meta.pageCount()) ? replayJournal(meta) : null;
+    } finally {
+      if (replayed == null) {
+        journal.close();
+      }
+    }
+    this.isFromJournal = replayed != null;
+    this.table =
+        replayed != null ? replayed : ChecksumTable.read(bolt.file(), bolt.pageSize(), PageWalk.used(pages, meta));
+  }
+
+  /// The journal that belongs to a checksum file.
+  public static Path journalOf(Path file) {
+    return file.resolveSibling(file.getFileName() + "-journal");
+  }
+
+  /// Without syncs, a power failure can leave meta pages that the other pages do not match.
+  private boolean isJournaled(long pageCount) {
+    return ownsFile && !bolt.options().noSync() && pageCount * bolt.pageSize() >= bolt.options().journaledBytesMin();
+  }
+
+  /// Returns null unless the database is the same file, and no other program has committed to it.
+  private @Nullable ChecksumTable replayJournal(Meta meta) throws IOException {
+    ChecksumFile.Saved saved = file.read();
+    ChecksumTable replayed = saved != null && saved.isSameDatabase() ? journal.replay(meta) : null;
+    if (saved == null || replayed == null) {
+      return null;
+    }
+    Meta older = MetaPages.read(bolt.file()).older();
+    return older != null && saved.has(stateOf(meta, older.root(), replayed)) ? replayed : null;
   }
 
   /// Compares the database with the checksum file. Writes nothing.
   void verifyOpened(Pages pages, Meta meta) throws IOException {
     MetaPages.Both metas = MetaPages.read(bolt.file());
     Meta older = metas.older();
-    current = stateOf(meta, older == null ? 0 : older.root());
+    current = stateOf(meta, older == null ? 0 : older.root(), table);
     ChecksumFile.Saved saved = ownsFile ? file.read() : null;
     if (saved == null) {
       rebuildReason = options.file() + " is missing or unreadable";
@@ -71,17 +107,28 @@ public final class Checksums {
     }
   }
 
-  private StateChecksum stateOf(Meta meta, long previousRoot) throws CorruptionException {
+  private StateChecksum stateOf(Meta meta, long previousRoot, ChecksumTable of) throws CorruptionException {
     long version = bolt.versionOf(meta, options.content());
     CorruptionException known = finding.get();
     long damagedAt = known == null ? StateChecksum.UNDAMAGED : known.offset();
     return new StateChecksum(
-        meta.txid(), meta.root(), meta.pageCount(), previousRoot, version, table.digest(), damagedAt);
+        meta.txid(), meta.root(), meta.pageCount(), previousRoot, version, of.digest(), damagedAt);
   }
 
   /// Why the database was accepted without a verification when it was opened. Null if it was verified.
   public @Nullable String rebuildReason() {
     return rebuildReason;
+  }
+
+  /// Whether the database was opened without reading all of its pages.
+  public boolean isFromJournal() {
+    return isFromJournal;
+  }
+
+  /// A number that stays the same, also through a kill, for as long as only a writer with this journal changes the
+  /// database. 0 without a journal. Any thread.
+  public long lineage() {
+    return journal.lineage();
   }
 
   /// Tells the last committed state from others. It begins with the content's version in 16 hexadecimal digits.
@@ -136,18 +183,25 @@ public final class Checksums {
     copy.rebuildReason = null;
     copy.ownsFile = true;
     copy.save(StateChecksum.NONE, false);
+    journal.delete();
+    if (copy.isJournaled(copy.current.pageCount())) {
+      copy.journal.begin(copy.current, copy.table);
+    }
   }
 
   /// Call when the pages of a commit are written, and its meta page is not. The commit has copied only from `freed`.
-  void beforeMetaPage(Pages base, PageRuns freed, Meta meta) throws IOException {
+  void beforeMetaPage(Pages base, PageRuns freed, PageRuns written, Meta meta) throws IOException {
     for (int i = 0; i < freed.count(); i++) {
       for (long id = freed.id(i); id < freed.id(i) + freed.span(i); id++) {
         verifyPage(base, id);
         table.remove(id);
       }
     }
-    pending = stateOf(meta, current.root());
+    pending = stateOf(meta, current.root(), table);
     save(pending, true);
+    if (isJournaled(meta.pageCount())) {
+      journal.append(pending, table, freed, written);
+    }
   }
 
   void afterMetaPage() throws IOException {
@@ -213,6 +267,8 @@ public final class Checksums {
   }
 
   void close() throws IOException {
-    file.close();
+    try (journal) {
+      file.close();
+    }
   }
 }

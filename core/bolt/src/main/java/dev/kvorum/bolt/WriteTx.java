@@ -102,7 +102,7 @@ public final class WriteTx implements Tx {
     if (checksums == null) {
       bolt.writeMeta(meta);
     } else {
-      checksums.beforeMetaPage(base.pages, freed, meta);
+      checksums.beforeMetaPage(base.pages, freed, allocated, meta);
       bolt.writeMeta(meta);
       checksums.afterMetaPage();
     }

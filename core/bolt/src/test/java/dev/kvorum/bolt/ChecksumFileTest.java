@@ -14,7 +14,7 @@ class ChecksumFileTest {
     StateChecksum found = state(8, version, digest(111, pages == 1 ? 200 : 213));
 
     for (boolean isReplaced : new boolean[] {false, true}) {
-      ChecksumFile.Saved saved = new ChecksumFile.Saved(state(7, 40, digest(1, 2)), pending, isReplaced);
+      ChecksumFile.Saved saved = new ChecksumFile.Saved(state(7, 40, digest(1, 2)), pending, isReplaced, false);
       assertThat(saved.expectedFor(found)).isEqualTo(isDamage ? pending : null);
     }
   }

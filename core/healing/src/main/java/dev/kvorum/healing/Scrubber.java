@@ -40,7 +40,7 @@ final class Scrubber {
     this.stepBytes = (int) Math.min(STEP_BYTES_MAX, bytesPerSecond);
   }
 
-  /// Begins with a pause, because the start has verified all files. Any thread.
+  /// Begins with a pause, because a start has other work to do. Any thread.
   void start() {
     if (bytesPerSecond > 0) {
       schedulePass(StaggeredPauses.stagger(local.memberId(), pauseNanos()));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
 import dev.kvorum.api.mvccpb.KeyValue;
+import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.env.Disks;
 import dev.kvorum.member.config.IndexFileOptions;
 import dev.kvorum.member.config.MemberConfig;
@@ -77,6 +78,29 @@ class IndexFileJobTest {
       live.compact(3, true);
     }
     assertThat(origin().kind()).isEqualTo(IndexOrigin.Kind.VERIFIED_FILE);
+  }
+
+  /// No stop stamps a file from before a compaction, so this stamp is the one that a kill would leave.
+  @Test
+  void aLargeDbGetsAFileForItsGrowthWhoseStampOutlastsCommitsAndCompactions() throws Exception {
+    IndexFileOptions options = new IndexFileOptions(Long.MAX_VALUE, TimeUnit.HOURS.toNanos(1), 1, 100_000);
+    MemberConfig config = config().withBackend(backend -> backend.withIndexFile(options));
+    try (LiveMember live = LiveMember.start(config, Disks.ofThisMachine())) { // with syncs
+      live.put("a", "value");
+      live.put("a", "x".repeat(200_000));
+      awaitFile();
+      live.compact(3, true);
+      live.put("b", "value");
+    }
+    IndexFile file = new IndexFile(Disks.ofThisMachine(), config.indexFile());
+    StateOptions large = StateOptions.defaults().withBolt(BoltOptions.defaults().withJournaledBytesMin(0));
+    try (StateMachine machine =
+        StateMachine.open(
+            file.disk(), config.dbFile(), large, nobody -> {}, file, config.checksumFile(), Long.MAX_VALUE)) {
+      assertThat(requireNonNull(machine.backend().checksums()).isFromJournal()).isTrue();
+      assertThat(machine.keys().indexOrigin().kind()).isEqualTo(IndexOrigin.Kind.STAMPED_FILE);
+      assertThat(machine.keys().indexOrigin().recordsIndexed()).isEqualTo(1);
+    }
   }
 
   @Test

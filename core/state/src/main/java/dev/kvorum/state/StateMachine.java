@@ -137,6 +137,7 @@ public final class StateMachine implements AutoCloseable {
       return new Loaded(backend, keys, leases, alarms, membership, auth, schema, applier);
     } catch (IOException | RuntimeException e) {
       backend.close();
+      backend.requireUndamaged(); // a damaged page is the cause of whatever its records seemed to say
       throw e;
     }
   }

@@ -1,6 +1,7 @@
 package dev.kvorum.healing.join;
 
 import dev.kvorum.bolt.BoltOptions;
+import dev.kvorum.bolt.Checksums;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.Invariant;
 import dev.kvorum.member.bootstrap.FoundingLog;
@@ -68,6 +69,7 @@ public record FoundingDraft(Disk disk, MemberConfig config, Path database) {
     disk.deleteTree(config.snapDir());
     disk.createDirectories(config.snapDir());
     disk.delete(config.checksumFile());
+    disk.delete(Checksums.journalOf(config.checksumFile()));
     disk.delete(config.indexFile());
     disk.syncDirectory(config.memberDir());
     disk.syncNames(config.memberDir());

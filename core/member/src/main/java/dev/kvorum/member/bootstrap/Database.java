@@ -70,10 +70,7 @@ final class Database {
 
   private static void requireAsReceived(World world, Backend backend) throws IOException {
     new ReceivedDigests(world.disk(), backend.file()).forgetBefore(backend);
-    Checksums checksums = backend.checksums();
-    if (checksums != null) {
-      checksums.requireUndamaged();
-    }
+    backend.requireUndamaged();
   }
 
   private static void reportRebuild(Backend backend, HealingLog healing) throws IOException {
@@ -110,7 +107,10 @@ final class Database {
             config.raft().electionTicks(), TimeUnit.NANOSECONDS.toMillis(config.raft().tickNanos())),
         config.cluster().learnersMax(),
         config.leases().persistCheckpoints(),
-        BoltOptions.defaults().withNoSync(config.log().wal().unsafeNoSync()).withInitialMapBytes(mapBytes(config)),
+        BoltOptions.defaults()
+            .withNoSync(config.log().wal().unsafeNoSync())
+            .withInitialMapBytes(mapBytes(config))
+            .withJournaledBytesMin(config.backend().indexFile().readBytesMax()),
         world.failpoints(),
         config.batches().changesHeld());
   }

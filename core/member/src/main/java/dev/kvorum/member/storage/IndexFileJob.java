@@ -41,6 +41,7 @@ final class IndexFileJob {
   private final StateMachine machine;
   private final Loop applyLoop;
   private final BackendLoop backendLoop;
+  private final BackendCommits commits;
   private Saved saved;
   /// From the start of a file until the end of the pause after it.
   private boolean busy;
@@ -50,17 +51,23 @@ final class IndexFileJob {
   private static final class Saved {
     final KvStore keys;
     final Backend backend;
-    /// Null when the file is absent or out of date. Set by the backend loop, as are the other two.
+    /// Null when the file is absent or out of date. Set by the backend loop, as are the next two.
     volatile IndexFile.@Nullable Header header;
     /// [KvStore#changeCount] when the file was begun.
     volatile long changeCount;
     volatile boolean exists;
+    /// The db's bytes in use when the last file was begun, or the store was opened.
+    long inUseBytes;
+    /// The lineage and the header of the last stamp that was begun.
+    long stampedLineage;
+    IndexFile.@Nullable Header stampedHeader;
 
     Saved(StateMachine machine) {
       keys = machine.keys();
       backend = machine.backend();
       header = keys.indexOrigin().header();
       exists = keys.indexOrigin().kind() != IndexOrigin.Kind.NO_FILE;
+      inUseBytes = exists ? backend.size().inUseBytes() : 0;
     }
 
     /// The header, unless a compaction has been accepted since.
@@ -70,7 +77,10 @@ final class IndexFileJob {
     }
   }
 
-  IndexFileJob(World world, MemberConfig config, StateMachine machine, Loop applyLoop, BackendLoop backendLoop) {
+  IndexFileJob(
+      World world, MemberConfig config, StateMachine machine, Loop applyLoop, BackendLoop backendLoop,
+      BackendCommits commits) {
+    this.commits = commits;
     this.clock = world.clock();
     this.directory = config.memberDir();
     this.options = config.backend().indexFile();
@@ -103,9 +113,10 @@ final class IndexFileJob {
     saved = opened();
   }
 
-  /// Begins a new file if one is due.
+  /// Stamps the file for a new lineage of the db, and begins a new file if one is due.
   void proceed() {
     Saved store = saved;
+    stampForLineage(store);
     if (busy || !isDue(store)) {
       return;
     }
@@ -114,7 +125,9 @@ final class IndexFileJob {
       busy = true;
       writing = writer;
       long changeCount = store.keys.changeCount();
+      store.inUseBytes = store.backend.size().inUseBytes();
       long begun = clock.nanos();
+      commits.commit(); // a stamped file must not be ahead of the db
       backendLoop.execute(() -> step(store, writer, changeCount, begun));
     }
   }
@@ -122,6 +135,7 @@ final class IndexFileJob {
   private boolean isDue(Saved store) {
     long changes = store.keys.changeCount() - store.changeCount;
     return changes >= Math.max(options.changesMin(), store.keys.keyCount() / KEYS_PER_CHANGE)
+        || (changes > 0 && store.backend.size().inUseBytes() - store.inUseBytes > options.readBytesMax())
         || (store.exists && store.current() == null);
   }
 
@@ -146,6 +160,7 @@ final class IndexFileJob {
       store.header = header;
       store.changeCount = changeCount;
       store.exists = true;
+      applyLoop.execute(() -> stampForLineage(store));
       LOG.atInfo()
           .addKeyValue("path", file.path().toString())
           .addKeyValue("revision", header.revision())
@@ -175,17 +190,29 @@ final class IndexFileJob {
   /// Stamps the file after the last commit of a clean stop. Call it once the apply loop has ended.
   void stamp() {
     Saved store = saved;
-    backendLoop.execute(
-        () -> {
-          IndexFile.Header header = store.current();
-          if (header != null && backendLoop.isWriting(store.backend)) {
-            try {
-              file.stamp(header, store.backend);
-            } catch (IOException e) {
-              warn(e);
-            }
-          }
-        });
+    backendLoop.execute(() -> stamp(store, store.current()));
+  }
+
+  /// A lineage outlasts commits and kills, so its stamp does not wait for the stop.
+  private void stampForLineage(Saved store) {
+    long lineage = store.backend.lineage();
+    IndexFile.Header header = store.header;
+    if (lineage != 0 && header != null && (lineage != store.stampedLineage || !header.equals(store.stampedHeader))) {
+      store.stampedLineage = lineage;
+      store.stampedHeader = header;
+      backendLoop.execute(() -> stamp(store, header));
+    }
+  }
+
+  /// On the backend loop.
+  private void stamp(Saved store, IndexFile.@Nullable Header header) {
+    if (header != null && backendLoop.isWriting(store.backend)) {
+      try {
+        file.stamp(header, store.backend);
+      } catch (IOException e) {
+        warn(e);
+      }
+    }
   }
 
   /// Removes an unfinished file. On the backend loop, or once that loop has ended.

@@ -76,7 +76,7 @@ public final class StorageJobs {
     this.raftLog = raftLog;
     this.memory = new StateMemory(machine, budget);
     this.commits = new BackendCommits(config.backend(), machine, applyLoop, backendLoop, this::committed);
-    this.indexFile = new IndexFileJob(world, config, machine, applyLoop.loop(), backendLoop);
+    this.indexFile = new IndexFileJob(world, config, machine, applyLoop.loop(), backendLoop, commits);
     this.compaction =
         new CompactionJob(
             world.clock(), config, machine, applyLoop, backendLoop, commits, memory, meters, indexFile::proceed,

@@ -296,6 +296,20 @@ public final class Backend implements AutoCloseable {
     return bolt.bolt().stats().txid();
   }
 
+  /// See [Checksums#lineage]. 0 without checksums.
+  public long lineage() {
+    Checksums checksums = checksums();
+    return checksums == null ? 0 : checksums.lineage();
+  }
+
+  /// Throws if a reader has met a page that does not match its checksum.
+  public void requireUndamaged() throws CorruptionException {
+    Checksums checksums = checksums();
+    if (checksums != null) {
+      checksums.requireUndamaged();
+    }
+  }
+
   public Path file() {
     return file;
   }

@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
 ///
 /// ```
 ///  header   magic and version │ revision │ compact revision │ keys │ body length │ body CRC │ header CRC     48 bytes
-///  stamp    of the db at a clean stop; 0 before the first one                                                 8 bytes
+///  stamp    of the db that the file belongs to; 0 for none                                                    8 bytes
 ///  body     blocks of 64 KiB, each followed by the CRC-32C of all blocks so far; the last block may be shorter
 /// ```
 /// The blocks hold the keys in order. Each number is a varint:
@@ -63,11 +63,11 @@ public record IndexFile(Disk disk, Path path) {
     return path.resolveSibling(path.getFileName() + ".tmp");
   }
 
-  /// Records that the file belongs to the db as it is now, so that the next start need not verify it. Call it on the
-  /// backend loop after the last commit. Any later change of the db file makes the stamp invalid.
+  /// Records that the file belongs to the db, so that the next start need not verify it. On the backend loop. The stamp
+  /// holds for as long as the db's [Backend#lineage]. Without a lineage, any later write to the db makes it invalid.
   ///
-  /// @param header of a file that was written from this db or verified against it, with no compaction since; a file
-  ///     with another header is left alone
+  /// @param header of a file that was written from this db or verified against it, and whose revisions are committed; a
+  ///     file with another header is left alone
   public void stamp(Header header, Backend backend) throws IOException {
     try (DiskFile file = disk.open(path, Disk.OpenMode.WRITE)) {
       if (Header.read(file).equals(header)) {
@@ -84,11 +84,14 @@ public record IndexFile(Disk disk, Path path) {
 
   /// @return 0 when the disk cannot tell whether a file has changed
   private long stampOf(Header header, Backend backend) throws IOException {
-    long changeStamp = disk.changeStamp(backend.file());
-    if (changeStamp == 0) {
-      return 0;
+    long db = backend.lineage();
+    if (db == 0) {
+      long changeStamp = disk.changeStamp(backend.file());
+      if (changeStamp == 0) {
+        return 0;
+      }
+      db = RecordDigest.mix(RecordDigest.mix(0, changeStamp), backend.lastTransaction());
     }
-    long db = RecordDigest.mix(RecordDigest.mix(0, changeStamp), backend.lastTransaction());
     return RecordDigest.mix(RecordDigest.mix(db, header.revision()), header.bodyChecksum());
   }
 }

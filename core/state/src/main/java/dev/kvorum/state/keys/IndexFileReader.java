@@ -18,6 +18,8 @@ final class IndexFileReader implements KeyIndexLoader.Source {
   private final LeaseBinding leases;
   private final @Nullable RecordDigest records;
   private final boolean isCompacted;
+  /// The revision of a later compaction that this reader has to repeat; -1 for none.
+  private final long repeatedCompaction;
   private final IndexLimit limit;
   private final CRC32C checksum = new CRC32C();
   private final CRC32C keyChecksum = new CRC32C();
@@ -32,20 +34,23 @@ final class IndexFileReader implements KeyIndexLoader.Source {
   private byte[] key = new byte[0];
   private @Nullable KeyEntry entry;
 
-  /// @param records of the db, up to the file's revision; null when the stamp has shown that they are the file's
+  /// @param records of the db, up to the file's revision; null when the stamp has shown that the file is of this db
   /// @param isCompacted whether the db may have lost revisions since the file was written
+  /// @param compactRevision of the db's last finished compaction
   IndexFileReader(
       DiskFile file,
       IndexFile.Header header,
       LeaseBinding leases,
       @Nullable RecordDigest records,
       boolean isCompacted,
+      long compactRevision,
       IndexLimit limit) {
     this.file = file;
     this.header = header;
     this.leases = leases;
     this.records = records;
     this.isCompacted = isCompacted;
+    this.repeatedCompaction = records == null && compactRevision > header.compactRevision() ? compactRevision : -1;
     this.limit = limit;
     this.bytesLeft = header.bodyBytes();
   }
@@ -106,7 +111,10 @@ final class IndexFileReader implements KeyIndexLoader.Source {
         version = 1;
       }
       int slot = i == last ? lease : 0;
-      boolean isStored = true;
+      boolean isStored = !tombstone || main >= repeatedCompaction;
+      if (main <= repeatedCompaction) {
+        built = null; // a compaction keeps only the newest of these revisions
+      }
       if (records != null) {
         // The file has no lease for an older revision. Without a compaction, the sum alone checks the newest.
         int storedSlot = isCompacted || i < last ? records.slotOf(main, sub) : slot;

@@ -16,7 +16,7 @@ public record IndexOrigin(Kind kind, IndexFile.@Nullable Header header, long rec
     REJECTED_FILE,
     /// From the index file, after a comparison with the records of the db.
     VERIFIED_FILE,
-    /// From the index file, whose stamp showed that the db has not changed since a clean stop.
+    /// From the index file, whose stamp showed that no other program has written the db.
     STAMPED_FILE
   }
 }

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The db is cut into runs of revisions, by its own pages, and helpers read the runs in parallel. Each run makes an
 /// index of its own. These are then merged in order of keys, a key's revisions in order of runs, with the index file
-/// first. The result depends only on the db: not on who read what, and not on whether an index file was used.
+/// first. The result depends only on the db: not on who read what, and not on whether an index file was used. The one
+/// exception is an interrupted compaction: a stamped file still has the revisions that it had deleted from the db.
 ///
 /// The runs can each hold the same keys, so each has a small part of the memory. A run that has filled its part waits
 /// for the merge of those before it, and then goes on alone, into the merged index.
@@ -109,7 +110,7 @@ final class Restore {
 
   private Result load(DiskFile file, IndexFile.Header header, boolean hasStamp) throws IOException {
     boolean isCompacted = finished != header.compactRevision() || scheduled > finished;
-    boolean isStamped = hasStamp && !isCompacted;
+    boolean isStamped = hasStamp && determinesRecords(header);
     byte[] firstUnsaved = RevisionKey.encode(header.revision() + 1, 0);
     List<RevisionRun> saved = isStamped ? List.of() : runs(new byte[0], firstUnsaved);
     List<RecordDigest> digests = Stream.generate(RecordDigest::new).limit(saved.size()).toList();
@@ -132,12 +133,24 @@ final class Restore {
     }
     RecordDigest digest = isStamped ? null : RecordDigest.join(digests);
     IndexLimit limit = new IndexLimit(bytesMax - (digest == null ? 0 : digest.heapBytes()));
-    IndexFileReader reader = new IndexFileReader(file, header, leases, digest, isCompacted, limit);
+    IndexFileReader reader = new IndexFileReader(file, header, leases, digest, isCompacted, finished, limit);
     KeyIndex index = merge(reader, unsaved, parts, limit);
     requireAdjacent(Stream.concat(saved.stream(), unsaved.stream()).toList());
     IndexOrigin.Kind kind = isStamped ? IndexOrigin.Kind.STAMPED_FILE : IndexOrigin.Kind.VERIFIED_FILE;
     IndexOrigin origin = new IndexOrigin(kind, isCompacted ? null : header, records(unsaved), "");
     return new Result(index, Math.max(reader.lastRevision(), last(unsaved)), finished, scheduled, origin);
+  }
+
+  /// Whether a stamped file tells which of its revisions the db still has. A compaction above the file's revision can
+  /// have removed a key together with its later tombstone, and left no trace of that.
+  private boolean determinesRecords(IndexFile.Header header) throws CorruptionException {
+    Cursor cursor = backend.read().keys().cursor();
+    byte[] last = cursor.last() ? cursor.key() : new byte[0];
+    long lastMain = RevisionKey.isValid(last, last.length) ? RevisionKey.main(last) : 0;
+    long compacted = compactedRevision(backend);
+    return finished >= header.compactRevision()
+        && compacted <= header.revision()
+        && header.revision() <= Math.max(lastMain, compacted);
   }
 
   /// Joins what the runs have read, and has them read the rest.

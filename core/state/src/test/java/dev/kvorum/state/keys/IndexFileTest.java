@@ -88,7 +88,7 @@ class IndexFileTest {
     assertThat(seen).contains(VERIFIED_FILE, STAMPED_FILE);
   }
 
-  private static void change(StoreRig rig, Random random) {
+  static void change(StoreRig rig, Random random) {
     KvTxn txn = rig.store.begin();
     for (int i = random.nextInt(5); i >= 0; i--) {
       int number = random.nextInt(1 << random.nextInt(9));
@@ -309,7 +309,7 @@ class IndexFileTest {
     assertThat(open(file()).kind()).isEqualTo(STAMPED_FILE);
   }
 
-  private static IndexFile.Header save(StoreRig rig, IndexFile file) throws IOException {
+  static IndexFile.Header save(StoreRig rig, IndexFile file) throws IOException {
     try (IndexFileWriter writer = requireNonNull(rig.store.saveIndex(file))) {
       while (true) {
         IndexFile.Header header = writer.step(300, file.disk() instanceof SimDisk);
@@ -334,7 +334,7 @@ class IndexFileTest {
     }
   }
 
-  private static List<Object> describe(KvStore store) {
+  static List<Object> describe(KvStore store) {
     List<Object> facts = new ArrayList<>(List.of(store.currentRevision(), store.compactRevision(), store.keyCount()));
     IndexView.Walk walk = store.index().peek().walk(KeyRange.from(Bytes.EMPTY));
     while (walk.next()) {

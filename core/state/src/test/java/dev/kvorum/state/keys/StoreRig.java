@@ -33,11 +33,16 @@ final class StoreRig implements AutoCloseable {
   }
 
   StoreRig(Path file, LeaseBinding leases, int changesHeldMax) throws IOException {
-    this.file = file;
+    this(Backend.open(Disks.ofThisMachine(), file, UNSYNCED), leases, changesHeldMax, null);
+  }
+
+  /// Takes over `backend`.
+  StoreRig(Backend backend, LeaseBinding leases, int changesHeldMax, @Nullable IndexFile indexFile) throws IOException {
+    this.file = backend.file();
     this.leases = leases;
     this.changesHeldMax = changesHeldMax;
-    this.backend = Backend.open(Disks.ofThisMachine(), file, UNSYNCED);
-    this.store = KvStore.open(backend, leases, changesHeldMax, nobody -> {});
+    this.backend = backend;
+    this.store = KvStore.open(backend, leases, changesHeldMax, nobody -> {}, indexFile, Long.MAX_VALUE);
   }
 
   long put(String key, String value) {

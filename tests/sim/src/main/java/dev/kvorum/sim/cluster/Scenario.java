@@ -62,11 +62,13 @@ public record Scenario(
 
     static final Sizes DEFAULT = new Sizes(RaftConfig.Limits.ETCD, LOG, BatchSizes.DEFAULT);
 
-    /// With small batches, a few changes lead to an index file, which is written in several steps.
+    /// With small batches, a few changes lead to an index file, which is written in several steps. In a third of
+    /// these scenarios, every database counts as large.
     IndexFileOptions indexFile() {
+      long readBytesMax = batches.defragmentKeys() == 2 ? 0 : IndexFileOptions.DEFAULT.readBytesMax();
       return batches.equals(BatchSizes.DEFAULT)
           ? IndexFileOptions.DEFAULT
-          : new IndexFileOptions(batches.prunedEntries(), 250_000_000L * batches.indexLeaves(), 64);
+          : new IndexFileOptions(batches.prunedEntries(), 250_000_000L * batches.indexLeaves(), 64, readBytesMax);
     }
 
     private static Sizes draw(SplittableRandom random, boolean small) {
