@@ -96,10 +96,12 @@ final class Help {
         --seconds N        measured seconds (default 20)
         --rounds N         runs per cluster, in turns (default 1)
 
-      kubernetes-large: compaction, defragmentation and a follower's return under that traffic; fails at any loss
+      kubernetes-large: maintenance and kills under that traffic; fails at any loss, failed request or election
 
-        --megabytes N      of all objects (default 20000)
-        --nodes N          whose traffic runs (default 500)
+        --megabytes N      of the database, with one pod for each 3.2 kB (default 32000)
+        --members N        from 3 on, one follower is away during the maintenance (default 1)
+        --nodes N          whose traffic runs (default 3500, which is about 1,000 writes per second)
+        --seconds N        of traffic before the compaction (default 300)
         --memory N         megabytes for each member (default 4096)
 
       replica: the leader's CPU time under puts, with and without watchers on a read replica

@@ -21,6 +21,7 @@ final class KubeObjects {
   private static final byte[] POOL = Values.JSON.newPool();
 
   private final KubeResource resource;
+  private final int divisor;
   private final SplittableRandom random = new SplittableRandom(4);
   private final BitSet taken = new BitSet();
   private long[] revisions = new long[0];
@@ -28,8 +29,15 @@ final class KubeObjects {
   private int[] poolOffsets = new int[0];
   private int count;
 
-  KubeObjects(KubeResource resource) {
+  /// @param divisor of the recorded sizes
+  KubeObjects(KubeResource resource, int divisor) {
     this.resource = resource;
+    this.divisor = divisor;
+  }
+
+  /// The size of the slot's whole value.
+  int bytes(int slot) {
+    return resource.bytes(slot) / divisor;
   }
 
   KubeResource resource() {
@@ -69,10 +77,6 @@ final class KubeObjects {
     return slot;
   }
 
-  int[] takenSlots() {
-    return taken.stream().toArray();
-  }
-
   boolean isTaken(int slot) {
     return taken.get(slot);
   }
@@ -100,7 +104,7 @@ final class KubeObjects {
 
   /// Chooses the slot's next value, which begins with a time stamp as in a [Template].
   ByteString newValue(int slot, int bytes, long stampNanos) {
-    poolOffsets[slot] = random.nextInt(POOL.length - resource.bytes(slot));
+    poolOffsets[slot] = random.nextInt(POOL.length - bytes(slot));
     byte[] value = Arrays.copyOfRange(POOL, poolOffsets[slot], poolOffsets[slot] + bytes);
     ByteBuffer.wrap(value).putLong(stampNanos);
     return UnsafeByteOperations.unsafeWrap(value);
@@ -108,7 +112,7 @@ final class KubeObjects {
 
   /// Whether a stored key has the name, the revision and the value of the slot's last write, apart from the stamp.
   boolean isLastWrite(int slot, KeyValue stored) {
-    int bytes = resource.bytes(slot);
+    int bytes = bytes(slot);
     ByteString value = UnsafeByteOperations.unsafeWrap(POOL, poolOffsets[slot], bytes);
     return stored.getKey().equals(key(slot))
         && stored.getModRevision() == revisions[slot]

@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// What the requests of one [KubeLoad] came to. Owner: the load's thread, but any thread may begin a period.
+/// What the requests of one [KubeLoad] came to. Owner: the load's thread, but any thread may begin a period, and
+/// read the failures.
 final class KubeResults {
   /// The requests that were due in one period, each timed from that moment.
   ///
@@ -25,8 +26,8 @@ final class KubeResults {
 
   private final List<Period> periods = new CopyOnWriteArrayList<>();
   private final Map<String, Changes> acknowledged = new HashMap<>();
-  private long failures;
-  private String firstFailure = "";
+  private volatile long failures;
+  private volatile String firstFailure = "";
 
   KubeResults() {
     beginPeriod();
@@ -56,9 +57,11 @@ final class KubeResults {
   }
 
   void fail(String reason) {
-    if (failures++ == 0) {
+    long before = failures;
+    if (before == 0) {
       firstFailure = reason;
     }
+    failures = before + 1;
   }
 
   /// Of all periods: errors, failed compares, requests without an answer, and watches with wrong events.

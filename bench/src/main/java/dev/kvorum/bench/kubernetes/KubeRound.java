@@ -18,7 +18,7 @@ final class KubeRound {
   private final Kubernetes options;
   private final MeasuredCluster cluster;
   private final Figures figures;
-  private final KubeStore store = new KubeStore();
+  private final KubeStore store = new KubeStore(1);
 
   /// @param residentBytes of the largest member, at the end
   /// @param anonymousBytes the same without mapped files

@@ -22,9 +22,10 @@ final class KubeStore {
 
   private final Map<KubeResource, KubeObjects> objects = new EnumMap<>(KubeResource.class);
 
-  KubeStore() {
+  /// @param podDivisor of the recorded sizes of pods
+  KubeStore(int podDivisor) {
     for (KubeResource resource : KubeResource.values()) {
-      objects.put(resource, new KubeObjects(resource));
+      objects.put(resource, new KubeObjects(resource, resource == KubeResource.PODS ? podDivisor : 1));
     }
   }
 
@@ -45,19 +46,25 @@ final class KubeStore {
   }
 
   private static void growTo(Endpoint member, KubeObjects objects, int count) throws IOException {
+    int first = objects.count();
     objects.growTo(count);
-    put(member, objects, objects.takenSlots());
+    put(member, objects, IntStream.range(first, count).toArray());
   }
 
-  /// Adds pods with values of this size in all. Then writes one pod in `stride` again.
-  void addPods(Endpoint member, long bytes, int stride) throws IOException {
+  /// Adds pods until there are so many.
+  void growPodsTo(Endpoint member, int count) throws IOException {
+    growTo(member, of(KubeResource.PODS), count);
+  }
+
+  /// Writes one pod in `stride` again, except those whose state is unknown.
+  void overwritePods(Endpoint member, int stride) throws IOException {
     KubeObjects pods = of(KubeResource.PODS);
-    growTo(member, pods, pods.count() + (int) (bytes / KubeResource.PODS.meanBytes()));
-    put(member, pods, IntStream.iterate(0, slot -> slot < pods.count(), slot -> slot + stride).toArray());
+    IntStream slots = IntStream.iterate(0, slot -> slot < pods.count(), slot -> slot + stride);
+    put(member, pods, slots.filter(slot -> !pods.isTaken(slot)).toArray());
   }
 
   private static void put(Endpoint member, KubeObjects objects, int[] slots) throws IOException {
-    int each = Math.min(TXN_BYTES_MAX / objects.resource().meanBytes(), TXN_PUTS_MAX);
+    int each = Math.min(TXN_BYTES_MAX / objects.bytes(1), TXN_PUTS_MAX);
     IntFunction<int[]> slotsOf =
         index -> Arrays.copyOfRange(slots, index * each, Math.min(slots.length, (index + 1) * each));
     Batch.Answers answers =
@@ -74,7 +81,7 @@ final class KubeStore {
   private static Template txn(KubeObjects objects, int[] slots) {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     for (int slot : slots) {
-      txn.addSuccess(KubeRequests.put(objects.key(slot), objects.newValue(slot, objects.resource().bytes(slot), 0), 0));
+      txn.addSuccess(KubeRequests.put(objects.key(slot), objects.newValue(slot, objects.bytes(slot), 0), 0));
     }
     return Template.fixed(Template.TXN, txn.build());
   }

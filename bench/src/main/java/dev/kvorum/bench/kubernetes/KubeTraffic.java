@@ -111,7 +111,7 @@ final class KubeTraffic {
         step + 1 == REPLACEMENT.size()
             ? () -> pods.release(pod)
             : () -> schedule.at(due + STEP_NANOS, later -> replace(pod, step + 1, later));
-    int bytes = KubeResource.PODS.bytes(pod);
+    int bytes = pods.bytes(pod);
     switch (REPLACEMENT.get(step)) {
       case GET -> anyServer().get(pods, pod, due, next);
       case CREATE -> createPod(pod, (int) (bytes * UNSTARTED_SIZE), due, next);
@@ -133,14 +133,14 @@ final class KubeTraffic {
     KubeObjects events = store.of(KubeResource.EVENTS);
     int slot = events.append();
     KubeApiServer server = anyServer();
-    ByteString value = events.newValue(slot, KubeResource.EVENTS.bytes(slot), due);
+    ByteString value = events.newValue(slot, events.bytes(slot), due);
     TxnRequest create = KubeRequests.create(events.key(slot), value, server.eventLease());
     server.write(events, slot, create, due, releasing(events, slot, next));
   }
 
   private void updateAny(KubeResource resource, long due, Runnable next) {
     KubeObjects objects = store.of(resource);
-    withAny(resource, slot -> update(objects, slot, resource.bytes(slot), due, releasing(objects, slot, next)));
+    withAny(resource, slot -> update(objects, slot, objects.bytes(slot), due, releasing(objects, slot, next)));
   }
 
   private void update(KubeObjects objects, int slot, int bytes, long due, Runnable next) {

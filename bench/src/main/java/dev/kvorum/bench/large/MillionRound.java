@@ -2,13 +2,10 @@ package dev.kvorum.bench.large;
 
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
-import dev.kvorum.api.etcdserverpb.SnapshotRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
-import dev.kvorum.bench.grpc.GrpcStream;
 import dev.kvorum.bench.grpc.Http2Connection;
 import dev.kvorum.bench.grpc.LoadLoop;
 import dev.kvorum.bench.grpc.RefusedException;
-import dev.kvorum.bench.grpc.SingleCall;
 import dev.kvorum.bench.load.Batch;
 import dev.kvorum.bench.load.Keys;
 import dev.kvorum.bench.load.ListCall;
@@ -286,11 +283,6 @@ final class MillionRound {
   }
 
   private void saveSnapshot() throws IOException {
-    SingleCall call = new SingleCall(false);
-    byte[] request = GrpcStream.framed(SnapshotRequest.getDefaultInstance().toByteArray());
-    try (LoadLoop loop = new LoadLoop(server.endpoint())) {
-      loop.await(loop.connect(), call, "/etcdserverpb.Maintenance/Snapshot", request, WORK_NANOS_MAX);
-    }
-    figures.add("snapshot", "MB", call.bytes() / 1e6);
+    figures.add("snapshot", "MB", server.saveSnapshot() / 1e6);
   }
 }

@@ -3,8 +3,11 @@ package dev.kvorum.bench.measure;
 import com.google.protobuf.MessageLite;
 import dev.kvorum.api.etcdserverpb.CompactionRequest;
 import dev.kvorum.api.etcdserverpb.DefragmentRequest;
+import dev.kvorum.api.etcdserverpb.SnapshotRequest;
 import dev.kvorum.bench.grpc.Endpoint;
+import dev.kvorum.bench.grpc.GrpcStream;
 import dev.kvorum.bench.grpc.LoadLoop;
+import dev.kvorum.bench.grpc.SingleCall;
 import dev.kvorum.bench.load.Template;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Commands;
@@ -217,6 +220,16 @@ public final class MeasuredCluster extends Cluster {
 
   public void defragment() throws IOException {
     call("/etcdserverpb.Maintenance/Defragment", DefragmentRequest.getDefaultInstance());
+  }
+
+  /// Reads the leader's snapshot to its end, and returns its bytes.
+  public long saveSnapshot() throws IOException {
+    SingleCall call = new SingleCall(false);
+    byte[] request = GrpcStream.framed(SnapshotRequest.getDefaultInstance().toByteArray());
+    try (LoadLoop loop = new LoadLoop(endpoint())) {
+      loop.await(loop.connect(), call, "/etcdserverpb.Maintenance/Snapshot", request, WORK_LIMIT.toNanos());
+    }
+    return call.bytes();
   }
 
   /// One call to the leader, on a new connection.

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class KubernetesTest {
   private static final KubeResource PODS = KubeResource.PODS;
 
-  private final KubeObjects pods = new KubeObjects(PODS);
+  private final KubeObjects pods = new KubeObjects(PODS, 1);
 
   private List<KeyValue> writePods(int count) {
     pods.growTo(count);
@@ -151,7 +151,7 @@ class KubernetesTest {
   @Test
   void theLargeRunRefusesASizeBelowThatOfItsNodes() {
     assertThatThrownBy(() -> CommandLines.parse(Command.class, "kubernetes-large --megabytes 100"))
-        .hasMessage("the objects of 500 nodes need more --megabytes");
+        .hasMessage("the objects of 3500 nodes need more --megabytes");
   }
 
   @Test
