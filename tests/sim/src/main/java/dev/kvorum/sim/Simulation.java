@@ -427,10 +427,11 @@ public final class Simulation {
         "watchers hear of everything",
         PROGRESS_NANOS,
         () -> watchers.stream().allMatch(watcher -> watcher.watching().toldUpTo() >= revision));
+    // A hash waits for the last compaction, which may need a commit on a slow disk for each revision.
+    long hashNanos = PROGRESS_NANOS * Math.max(1, 8 / scenario.compactionBatchLimit());
     for (Node node : staying(core)) {
       waitFor(node.name() + " is defragmented", PROGRESS_NANOS, () -> isRemoved(node) || operator.defragment(node));
-      waitFor(
-          node.name() + " tells its hash", PROGRESS_NANOS, () -> isRemoved(node) || operator.hash(node, revision) != null);
+      waitFor(node.name() + " tells its hash", hashNanos, () -> isRemoved(node) || operator.hash(node, revision) != null);
     }
     for (Node node : staying(core)) {
       waitFor(node.name() + " is backed up", PROGRESS_NANOS, () -> isRemoved(node) || backups.take(node));
