@@ -266,6 +266,10 @@ final class Damage {
       return null;
     }
     if (file.endsWith("db")) {
+      // Only a start without the journal reads every page. Volume changes pages that a member finds while it runs.
+      if (disk.delete(member.resolve("db-checksums-journal"))) {
+        disk.syncDirectory(member);
+      }
       return rotDatabase(disk, file, bytes);
     }
     int end = bytes.length;
