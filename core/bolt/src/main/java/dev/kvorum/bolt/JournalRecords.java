@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and writes the records of a [ChecksumJournal]. A transaction has one record or several. Numbers are big-endian.
+/// Reads and writes the records of a [ChecksumJournal]. A transaction has one or more. Numbers are big-endian.
 ///
 /// ```text
 /// record   length 4 · transaction ID 8 · pages in use after the transaction 8 · runs · checksum 4

@@ -21,7 +21,7 @@ import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/// The index file of a db with a lineage. No store here stops cleanly: each one is closed with its last batch unwritten.
+/// The index file of a db with a lineage. No store here stops cleanly: each is closed with its last batch unwritten.
 class IndexAfterKillTest {
   private static final Path DB = Path.of("/db");
   private static final BoltOptions OPTIONS = BoltOptions.defaults().withInitialMapBytes(0).withJournaledBytesMin(0);
