@@ -106,9 +106,9 @@ choose_collector() {
     return
   fi
   # The heap grows a region at a time while collections are frequent, and the young generation with it.
-  # HeapTrimmer starts the concurrent cycles that shrink it again. A refinement thread would wake 20 times a second.
+  # HeapTrimmer starts the concurrent cycles that shrink it again. One refinement thread shortens mixed collections.
   collector="-XX:+UseG1GC -XX:MaxGCPauseMillis=40 -XX:G1MixedGCCountTarget=64 -XX:G1HeapRegionSize=4m
-    -XX:NewSize=12m -XX:MaxNewSize=${young_kib}k -XX:TargetSurvivorRatio=90 -XX:G1ConcRefinementThreads=0
+    -XX:NewSize=12m -XX:MaxNewSize=${young_kib}k -XX:TargetSurvivorRatio=90 -XX:G1ConcRefinementThreads=1
     -XX:InitialHeapSize=28m -XX:MinHeapSize=24m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=50
     -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 -XX:G1PeriodicGCInterval=300000
     -XX:G1ExpandByPercentOfAvailable=0 -XX:GCTimeRatio=3
