@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
@@ -38,31 +39,33 @@ func fillForIndexFile(t *testing.T, m *harness.Member) {
 
 var indexSource = regexp.MustCompile(`"restored key index".*"source":"([a-z-]+)"`)
 
+// restartWithIndexFrom requires that the next server shows what the last one
+// showed. A server without a source must not mention the index file.
+func restartWithIndexFrom(t *testing.T, m *harness.Member, stop func(), binary, wantSource string) {
+	t.Helper()
+	before := takePicture(t, m, 0)
+	stop()
+	m.Binary, m.LogPath = binary, filepath.Join(t.TempDir(), "log")
+	m.Start(t)
+	before.mustEqual(t, takePicture(t, m, 0), "after a restart as "+binary)
+	log, source := m.Process().Output(), ""
+	if match := indexSource.FindStringSubmatch(log); match != nil {
+		source = match[1]
+	}
+	if source != wantSource {
+		t.Fatalf("%s took its index from %q, want %q", binary, source, wantSource)
+	}
+	if wantSource == "" && strings.Contains(log, "key-index") {
+		t.Errorf("%s mentions the index file:\n%s", binary, log)
+	}
+}
+
 func TestTheIndexFileSurvivesRunsOfEtcd(t *testing.T) {
 	if harness.SubjectIsReal() {
 		t.Skip("needs Kvorum as the server under test: etcd has no index file")
 	}
 	random := rand.New(rand.NewPCG(uint64(harness.Seed(t)), 13))
 	m := harness.NewMember(t, "ours", harness.Subject(), "--max-txn-ops=1000")
-	// restart requires that the next server shows what the last one showed.
-	restart := func(stop func(), binary, wantSource string) {
-		t.Helper()
-		before := takePicture(t, m, 0)
-		stop()
-		m.Binary, m.LogPath = binary, filepath.Join(t.TempDir(), "log")
-		m.Start(t)
-		before.mustEqual(t, takePicture(t, m, 0), "after a restart as "+binary)
-		log, source := m.Process().Output(), ""
-		if match := indexSource.FindStringSubmatch(log); match != nil {
-			source = match[1]
-		}
-		if source != wantSource {
-			t.Fatalf("%s took its index from %q, want %q", binary, source, wantSource)
-		}
-		if binary != harness.Subject() && strings.Contains(log, "key-index") {
-			t.Errorf("%s mentions the index file:\n%s", binary, log)
-		}
-	}
 	terminate := func() { m.Terminate(t) }
 	ctl := func(arguments ...string) { harness.MustRun(t, harness.Etcdctl(m.Endpoint(), arguments...)...) }
 
@@ -71,19 +74,19 @@ func TestTheIndexFileSurvivesRunsOfEtcd(t *testing.T) {
 	load(t, m, random, 4, 50, 0)
 	fillForIndexFile(t, m)
 	load(t, m, random, 6, 50, 0)
-	restart(terminate, harness.Subject(), "stamped-file")
+	restartWithIndexFrom(t, m, terminate, harness.Subject(), "stamped-file")
 
 	ctl("downgrade", "enable", "3.6")
 	if err := m.Process().AwaitLog("The server is ready to downgrade", patience); err != nil {
 		t.Fatal(err)
 	}
-	restart(terminate, harness.Tool("etcd-3.6"), "")
+	restartWithIndexFrom(t, m, terminate, harness.Tool("etcd-3.6"), "")
 	load(t, m, random, 8, 50, 0)
-	restart(terminate, harness.Reference(), "")
+	restartWithIndexFrom(t, m, terminate, harness.Reference(), "")
 	ctl("del", "--prefix", "filler/1")
 	load(t, m, random, 1, 150, 0) // ends with a compaction above the revision of the index file
 	ctl("defrag")
-	restart(terminate, harness.Subject(), "verified-file")
+	restartWithIndexFrom(t, m, terminate, harness.Subject(), "verified-file")
 
 	// The file of this directory is of no use to a member with other keys.
 	file, err := os.ReadFile(filepath.Join(m.Dir, "member", "key-index"))
@@ -93,10 +96,39 @@ func TestTheIndexFileSurvivesRunsOfEtcd(t *testing.T) {
 	m.Kill()
 	m = harness.StartSubject(t)
 	load(t, m, random, 10, 50, 0)
-	restart(func() {
+	restartWithIndexFrom(t, m, func() {
 		m.Kill()
 		if err := os.WriteFile(filepath.Join(m.Dir, "member", "key-index"), file, 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}, harness.Subject(), "rejected-file")
+}
+
+func TestTheIndexFilePassesBetweenThisVersionAndTheLastRelease(t *testing.T) {
+	harness.LongTier(t)
+	if harness.SubjectIsReal() {
+		t.Skip("needs Kvorum as the server under test: etcd has no index file")
+	}
+	programs := os.Getenv("KVORUM_RELEASE")
+	if programs == "" {
+		built := harness.Run(20*time.Minute, "", nil, harness.Root()+"/interop/build-release")
+		programs = strings.TrimSpace(harness.Succeeded(t, built))
+	}
+	release := filepath.Join(programs, "etcd")
+	m := harness.NewMember(t, "ours", release, "--max-txn-ops=1000")
+	m.Start(t)
+	m.AwaitStorageVersion(t)
+	fillForIndexFile(t, m)
+	terminate := func() { m.Terminate(t) }
+	for i, next := range []struct {
+		stop           func()
+		binary, source string
+	}{
+		{terminate, harness.Subject(), "stamped-file"},
+		{m.Kill, release, "verified-file"},
+		{m.Kill, harness.Subject(), "verified-file"},
+	} {
+		harness.MustRun(t, harness.Etcdctl(m.Endpoint(), "put", fmt.Sprint("key", i), "v")...)
+		restartWithIndexFrom(t, m, next.stop, next.binary, next.source)
+	}
 }

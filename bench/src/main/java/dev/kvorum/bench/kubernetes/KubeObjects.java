@@ -40,6 +40,10 @@ final class KubeObjects {
     return resource.bytes(slot) / divisor;
   }
 
+  int meanBytes() {
+    return resource.meanBytes() / divisor;
+  }
+
   KubeResource resource() {
     return resource;
   }

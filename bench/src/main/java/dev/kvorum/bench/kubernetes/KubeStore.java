@@ -64,7 +64,7 @@ final class KubeStore {
   }
 
   private static void put(Endpoint member, KubeObjects objects, int[] slots) throws IOException {
-    int each = Math.min(TXN_BYTES_MAX / objects.bytes(1), TXN_PUTS_MAX);
+    int each = Math.min(TXN_BYTES_MAX / objects.meanBytes(), TXN_PUTS_MAX);
     IntFunction<int[]> slotsOf =
         index -> Arrays.copyOfRange(slots, index * each, Math.min(slots.length, (index + 1) * each));
     Batch.Answers answers =

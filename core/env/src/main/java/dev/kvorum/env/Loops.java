@@ -19,6 +19,9 @@ public interface Loops {
     return this;
   }
 
+  /// Blocks the calling loop, whose work cannot be cut into tasks. Does nothing where loops can share a thread.
+  default void pause(long nanos) {}
+
   /// A bounded pool for long reads that own nothing (large ranges, watch catch-up, hashing). Order is not kept.
   Executor workers();
 

@@ -3,6 +3,7 @@ package dev.kvorum.env;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -47,6 +48,16 @@ public final class ThreadLoops implements Loops {
   @Override
   public Loops withoutBorrowing() {
     return new ThreadLoops(workers, parallelism, false);
+  }
+
+  /// Not `parkNanos`, which a new task for the loop would end.
+  @Override
+  public void pause(long nanos) {
+    try {
+      TimeUnit.NANOSECONDS.sleep(nanos);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   @Override

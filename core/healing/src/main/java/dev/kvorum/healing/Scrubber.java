@@ -5,6 +5,7 @@ import dev.kvorum.env.CorruptionException;
 import dev.kvorum.healing.compare.StaggeredPauses;
 import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
+import dev.kvorum.member.request.BackgroundPace;
 import dev.kvorum.wal.WalScrub;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -59,7 +60,8 @@ final class Scrubber {
     if (pass.isDone()) {
       scrubLog(new WalScrub(local.world().disk(), local.config().walDir(), local.storage()::syncedExtent));
     } else {
-      continueAfter(local.storage().scrub(pass, stepBytes), () -> scrubPages(pass));
+      BackgroundPace.Step step = local.backgroundPace().beginStep();
+      continueAfter(step, local.storage().scrub(pass, stepBytes), () -> scrubPages(pass));
     }
   }
 
@@ -68,13 +70,14 @@ final class Scrubber {
       local.meters().scrubPassEnded();
       schedulePass(pauseNanos());
     } else {
-      continueAfter(pass.step(stepBytes), () -> scrubLog(pass));
+      BackgroundPace.Step step = local.backgroundPace().beginStep();
+      continueAfter(step, pass.step(stepBytes), () -> scrubLog(pass));
     }
   }
 
-  private void continueAfter(long bytes, Step next) {
+  private void continueAfter(BackgroundPace.Step step, long bytes, Step next) {
     local.meters().scrubbed(bytes);
-    schedule(nanosFor(bytes), next);
+    schedule(Math.max(nanosFor(bytes), step.pauseNanos()), next);
   }
 
   private long nanosFor(long bytes) {

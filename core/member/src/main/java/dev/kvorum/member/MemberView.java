@@ -22,6 +22,7 @@ import dev.kvorum.member.peer.PeerView;
 import dev.kvorum.member.peer.Survey;
 import dev.kvorum.member.placement.PlacementStatus;
 import dev.kvorum.member.quota.Quotas;
+import dev.kvorum.member.request.BackgroundPace;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.Reply;
@@ -71,6 +72,10 @@ public final class MemberView {
 
   public MemoryBudget memory() {
     return context.memory();
+  }
+
+  public BackgroundPace backgroundPace() {
+    return replica.fairness.background();
   }
 
   public HealingLog healingLog() {

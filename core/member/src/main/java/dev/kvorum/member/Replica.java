@@ -149,13 +149,15 @@ final class Replica {
     RequestIds ids = new RequestIds(memberId, world.clock().wallMillis());
 
     this.logLoop =
-        new LogLoop(world, config, boot.wal(), boot.snapStore(), boot.snapshotIndex(), context.meters(), this::halt);
+        new LogLoop(
+            world, config, boot.wal(), boot.snapStore(), boot.snapshotIndex(), context.meters(), fairness.background(),
+            this::halt);
     this.applyLoop =
         new ApplyLoop(
             world, machine, new PipelineWaiters(), fairness, new Effects(), times, boot.snapshotIndex(),
             boot.snapshotTerm(), this::halt);
     this.backendLoop =
-        new BackendLoop(world, config, machine.backend(), context.meters(), this::halt);
+        new BackendLoop(world, config, machine.backend(), context.meters(), fairness.background(), this::halt);
     this.jobs =
         new StorageJobs(
             world, config, machine, applyLoop, backendLoop, logLoop, boot.snapStore(), this::pruneLog,

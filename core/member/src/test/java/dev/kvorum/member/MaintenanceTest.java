@@ -19,6 +19,7 @@ import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
 import dev.kvorum.member.config.AutoCompaction;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.request.BackgroundPace;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.StreamReply;
 import dev.kvorum.testing.Await;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,6 +81,32 @@ class MaintenanceTest {
   }
 
   @Test
+  void backgroundWorkYieldsToAPutOrALongReadAndThenNoLonger() throws Exception {
+    AtomicReference<BackgroundPace> pace = new AtomicReference<>();
+    Extension.Factory extensions =
+        (local, actions) -> {
+          pace.set(local.backgroundPace());
+          return List.of();
+        };
+    try (LiveMember live = LiveMember.start(LiveMember.config(directory), extensions)) {
+      BackgroundPace.Step besidePuts = pace.get().beginStep();
+      for (int i = 0; i < 50; i++) {
+        live.put("k" + i, "v".repeat(100_000));
+      }
+      assertThat(besidePuts.hasRequestWaited()).isTrue();
+      awaitNoRequest(pace.get());
+      BackgroundPace.Step besideRead = pace.get().beginStep();
+      live.all();
+      assertThat(besideRead.hasRequestWaited()).isTrue();
+      awaitNoRequest(pace.get());
+    }
+  }
+
+  private static void awaitNoRequest(BackgroundPace pace) {
+    Await.until("no request waits", () -> !pace.beginStep().hasRequestWaited());
+  }
+
+  @Test
   void aSnapshotTakenBesideWritesIsAWholeDb() throws Exception {
     Path restored = directory.resolve("restored");
     Path data = directory.resolve("data");
@@ -86,7 +114,7 @@ class MaintenanceTest {
     long revision = 0;
     try (LiveMember live = LiveMember.start(data)) {
       for (int i = 0; i < 300; i++) {
-        revision = live.put("k" + i, "v".repeat(500));
+        revision = live.put("k" + i, "v".repeat(2_000));
       }
       hash = hashKv(live, revision);
       CompletableFuture<List<SnapshotResponse>> snapshot = snapshot(live);
@@ -112,10 +140,13 @@ class MaintenanceTest {
   private static byte[] verified(List<SnapshotResponse> parts) throws Exception {
     ByteArrayOutputStream db = new ByteArrayOutputStream();
     MessageDigest digest = MessageDigest.getInstance("SHA-256");
+    long sizeBytes = parts.getFirst().getBlob().size() + parts.getFirst().getRemainingBytes();
     for (SnapshotResponse part : parts.subList(0, parts.size() - 1)) {
       assertThat(part.getVersion()).isEqualTo("3.7.0");
       digest.update(part.getBlob().toByteArray());
+      assertThat(part.getBlob().size()).isEqualTo(Math.min(32 << 10, sizeBytes - db.size()));
       part.getBlob().writeTo(db);
+      assertThat(part.getRemainingBytes()).isEqualTo(sizeBytes - db.size());
     }
     SnapshotResponse last = parts.getLast();
     assertThat(last.getRemainingBytes()).isZero();

@@ -8,12 +8,14 @@ import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.store.FileStreams;
 import dev.kvorum.env.store.ObjectStore;
 import dev.kvorum.member.MemberView;
+import dev.kvorum.member.request.BackgroundPace;
 import dev.kvorum.state.backend.BackendSnapshot;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
@@ -28,6 +30,9 @@ import org.slf4j.LoggerFactory;
 record SnapshotUpload(MemberView local, BackupTarget target, History history, BooleanSupplier isWanted) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotUpload.class);
   private static final int STEP_BYTES = 256 << 10;
+
+  /// A longer step has waited for the store, which delays no request.
+  private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
   /// Closes `database`.
   void run(ObjectName name, BackendSnapshot database, StoreLoop.Action beforeUpload) throws IOException {
@@ -83,10 +88,13 @@ record SnapshotUpload(MemberView local, BackupTarget target, History history, Bo
   private long transfer(Source source, OutputStream out) throws IOException {
     CRC32C crc = new CRC32C();
     byte[] bytes = new byte[STEP_BYTES];
+    BackgroundPace.Step step = local.backgroundPace().beginStep();
     for (int count = source.read(bytes); count >= 0; count = source.read(bytes)) {
       requireWanted();
       crc.update(bytes, 0, count);
       out.write(bytes, 0, count);
+      local.world().loops().pause(Math.min(step.pauseNanos(), PAUSE_NANOS_MAX));
+      step = local.backgroundPace().beginStep();
     }
     return crc.getValue();
   }

@@ -1,13 +1,14 @@
 package dev.kvorum.healing.compare;
 
 import dev.kvorum.member.MemberView;
+import dev.kvorum.member.request.BackgroundPace;
 import java.util.List;
 import java.util.function.Supplier;
 
 /// Compares a database from the leader with independent data, so that this member counts as a witness again. It does
 /// not wait for the pace of the [HashComparison]. Owned by the apply loop.
 final class Confirmation {
-  /// In each election timeout.
+  /// After so many slices, the pass pauses for an election timeout if a request has waited.
   private static final int SLICES_MAX = 8;
 
   private final MemberView local;
@@ -48,6 +49,7 @@ final class Confirmation {
       rest = RevisionRange.of(0, local.state().currentRevision());
     }
     Round round = rounds.get();
+    BackgroundPace.Step slices = local.backgroundPace().beginStep();
     round.compare(
         rest,
         SLICES_MAX,
@@ -61,7 +63,11 @@ final class Confirmation {
             copies.confirm(databases, local.storage().diskLoop());
             databases = List.of();
           }
-          start();
+          if (rest.isEmpty() || slices.hasRequestWaited()) {
+            start();
+          } else {
+            step(local.electionNanos());
+          }
         });
   }
 }

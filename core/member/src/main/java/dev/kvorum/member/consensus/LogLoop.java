@@ -7,6 +7,7 @@ import dev.kvorum.member.apply.DiskFailure;
 import dev.kvorum.member.apply.Halt;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.metrics.Meters;
+import dev.kvorum.member.request.BackgroundPace;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.HardState;
 import dev.kvorum.raft.Message;
@@ -42,6 +43,7 @@ public final class LogLoop {
   private final Wal wal;
   private final SnapStore snapStore;
   private final Meters meters;
+  private final BackgroundPace background;
   private final Loop loop;
   private List<Message.StorageAppend> unsynced = new ArrayList<>();
   private Consumer<List<Message.StorageAppend>> persisted = done -> {};
@@ -56,7 +58,9 @@ public final class LogLoop {
   private volatile long wantedIndex = Long.MAX_VALUE;
 
   public LogLoop(
-      World world, MemberConfig config, Wal wal, SnapStore snapStore, long startIndex, Meters meters, Halt halt) {
+      World world, MemberConfig config, Wal wal, SnapStore snapStore, long startIndex, Meters meters,
+      BackgroundPace background, Halt halt) {
+    this.background = background;
     this.world = world;
     this.purge = new Purge(world.disk(), config, snapStore);
     this.wal = wal;
@@ -78,6 +82,7 @@ public final class LogLoop {
   /// @param whenDurable gets the durable appends in order, on this loop; must be the same in each call
   void append(
       Message.StorageAppend message, boolean decides, Consumer<List<Message.StorageAppend>> whenDurable) {
+    background.beginWait();
     loop.execute(
         () -> {
           persisted = whenDurable;
@@ -152,6 +157,7 @@ public final class LogLoop {
     }
     List<Message.StorageAppend> done = unsynced;
     unsynced = new ArrayList<>(done.size());
+    background.endWaits(done.size());
     world.failpoints().reach(Failpoint.RAFT_AFTER_SAVE);
     releaseBehindReceived(done);
     persisted.accept(done);

@@ -1,9 +1,9 @@
 package dev.kvorum.member.maintenance;
 
-import com.google.protobuf.UnsafeByteOperations;
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.etcdserverpb.SnapshotResponse;
 import dev.kvorum.env.ByteSize;
 import dev.kvorum.env.Clock;
@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -30,8 +29,11 @@ final class SnapshotStreamer {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotStreamer.class);
   private static final int BLOB_BYTES = 32 * 1024;
 
-  /// The memory of one stream: the blobs in progress and the unsent output.
-  static final long HELD_BYTES = 4 * BLOB_BYTES;
+  /// A worker reads and sends so much at once. Single blobs would each cost two thread switches and a socket write.
+  private static final int STEP_BYTES = 8 * BLOB_BYTES;
+
+  /// The memory of one stream: the step in progress and the unsent output of the step before.
+  static final long HELD_BYTES = 2 * STEP_BYTES;
 
   private final BackendSnapshot file;
   private final StreamReply<Encoded> reply;
@@ -71,7 +73,7 @@ final class SnapshotStreamer {
         line().log("sending database snapshot to client");
       }
       while (!pace.hasEnded() && reply.isReady() && !reply.isCancelled()) {
-        sendBlob();
+        sendBlobs();
       }
       if (reply.isCancelled()) {
         end();
@@ -82,20 +84,23 @@ final class SnapshotStreamer {
     }
   }
 
-  private void sendBlob() throws IOException {
-    byte[] blob = new byte[BLOB_BYTES];
-    int length = file.read(ByteBuffer.wrap(blob));
+  private void sendBlobs() throws IOException {
+    byte[] bytes = new byte[STEP_BYTES];
+    int length = file.read(ByteBuffer.wrap(bytes));
     if (length < 0) {
       finish();
       return;
     }
-    digest.update(blob, 0, length);
-    send(length == blob.length ? blob : Arrays.copyOf(blob, length), file.remainingBytes());
+    digest.update(bytes, 0, length);
+    for (int from = 0; from < length; from += BLOB_BYTES) {
+      int to = Math.min(length, from + BLOB_BYTES);
+      send(bytes, from, to, file.remainingBytes() + length - to);
+    }
   }
 
   private void finish() {
     line().addKeyValue("checksum-size", digest.getDigestLength()).log("sending database sha256 checksum to client");
-    send(digest.digest(), 0);
+    send(digest.digest(), 0, digest.getDigestLength(), 0);
     end();
     long tookNanos = clock.nanos() - begunNanos;
     meters.backendSent(tookNanos);
@@ -110,15 +115,12 @@ final class SnapshotStreamer {
         .addKeyValue("storage-version", version);
   }
 
-  private void send(byte[] blob, long remaining) {
-    reply.next(
-        Encoded.wrap(
-            SnapshotResponse.newBuilder()
-                .setBlob(UnsafeByteOperations.unsafeWrap(blob))
-                .setRemainingBytes(remaining)
-                .setVersion(version)
-                .build()
-                .toByteArray()));
+  private void send(byte[] bytes, int from, int to, long remaining) {
+    ProtoWriter response = new ProtoWriter(64);
+    response.number(SnapshotResponse.REMAINING_BYTES_FIELD_NUMBER, remaining);
+    response.splice(SnapshotResponse.BLOB_FIELD_NUMBER, bytes, from, to - from);
+    response.text(SnapshotResponse.VERSION_FIELD_NUMBER, version);
+    reply.next(response.finish());
   }
 
   private void end() {

@@ -2,6 +2,7 @@ package dev.kvorum.member.read;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Loops;
+import dev.kvorum.member.request.BackgroundPace;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.FairSlots;
 import dev.kvorum.member.request.Fairness;
@@ -18,10 +19,12 @@ public final class FairWorkers {
 
   private final PacedAnswer.Workers pool;
   private final FairSlots slots;
+  private final BackgroundPace background;
 
   public FairWorkers(Fairness fairness, Loops loops, int waitingMax) {
     this.pool = PacedAnswer.Workers.of(loops.workers());
     this.slots = new FairSlots(fairness, Resource.WORKERS, loops::parallelism, waitingMax);
+    this.background = fairness.background();
   }
 
   /// Runs either `task` on a worker, or `refuse` on any thread.
@@ -36,11 +39,13 @@ public final class FairWorkers {
 
   private void begin(Lifetime lifetime, Runnable task, Consumer<EtcdException> refuse, Runnable end) {
     lifetime.hold();
+    background.beginWait();
     Consumer<Runnable> runAndEnd =
         work -> {
           try {
             work.run();
           } finally {
+            background.endWaits(1);
             lifetime.release();
             end.run();
           }

@@ -16,6 +16,7 @@ public final class Fairness {
   private final Delays delays = new Delays();
   private final MemoryBudget budget;
   private final MemoryShares memory;
+  private final BackgroundPace background;
   private final List<FairGate<?>> gates = new CopyOnWriteArrayList<>();
   private final List<WaitQueue<?>> queues = new CopyOnWriteArrayList<>();
 
@@ -24,6 +25,7 @@ public final class Fairness {
     this.clock = clock;
     this.budget = budget;
     this.memory = new MemoryShares(budget);
+    this.background = new BackgroundPace(clock);
   }
 
   public boolean isEnabled() {
@@ -66,5 +68,9 @@ public final class Fairness {
 
   public MemoryShares memory() {
     return memory;
+  }
+
+  public BackgroundPace background() {
+    return background;
   }
 }

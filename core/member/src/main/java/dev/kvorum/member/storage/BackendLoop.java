@@ -11,6 +11,7 @@ import dev.kvorum.member.apply.DiskFailure;
 import dev.kvorum.member.apply.Halt;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.metrics.Meters;
+import dev.kvorum.member.request.BackgroundPace;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BackendCommit;
@@ -32,15 +33,12 @@ import org.jspecify.annotations.Nullable;
 public final class BackendLoop {
   private static final long DEFRAGMENT_BYTES_PER_STEP = 1L << 20;
 
-  /// For so long after a commit, each step of long work is followed by an equally long pause, which leaves half of the
-  /// time to writes.
-  private static final long YIELDS_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
   private static final long COMPACTION_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final World world;
   private final MemberConfig config;
   private final Meters meters;
+  private final BackgroundPace pace;
   private final Loop loop;
   private final CommitTimes commitTimes;
   private final CommitProgress progress = new CommitProgress();
@@ -48,10 +46,9 @@ public final class BackendLoop {
   private @Nullable Defragmenting defragmenting;
   private Checksums.@Nullable Listener checksumListener;
   private boolean stopped;
-  private boolean written;
-  private long writtenNanos;
 
-  public BackendLoop(World world, MemberConfig config, Backend backend, Meters meters, Halt halt) {
+  public BackendLoop(World world, MemberConfig config, Backend backend, Meters meters, BackgroundPace pace, Halt halt) {
+    this.pace = pace;
     this.world = world;
     this.config = config;
     this.backend = backend;
@@ -108,8 +105,6 @@ public final class BackendLoop {
             return;
           }
           long begun = world.clock().nanos();
-          written = true;
-          writtenNanos = begun;
           BackendCommit commit = backend.write(batch, commitTimes);
           meters.backendCommitted(world.clock().nanos() - begun);
           progress.end();
@@ -130,12 +125,12 @@ public final class BackendLoop {
           if (stopped || owner != backend) {
             return;
           }
-          long begun = world.clock().nanos();
+          BackgroundPace.Step step = pace.beginStep();
           BackendCommit commit = compaction.backendStep(config.compaction().batchRevisions());
           if (commit == null) {
             loop.schedule(COMPACTION_RETRY_NANOS, () -> compact(owner, compaction, stepped));
           } else {
-            stepped.accept(commit, pauseAfterStep(begun));
+            stepped.accept(commit, step.pauseNanos());
           }
         });
   }
@@ -165,10 +160,10 @@ public final class BackendLoop {
       return; // cancelled
     }
     try {
-      long begun = world.clock().nanos();
+      BackgroundPace.Step step = pace.beginStep();
       BackendCommit commit = one.work().step(config.batches().defragmentKeys(), DEFRAGMENT_BYTES_PER_STEP);
       if (commit == null) {
-        loop.schedule(pauseAfterStep(begun), () -> step(one));
+        loop.schedule(step.pauseNanos(), () -> step(one));
       } else {
         defragmenting = null;
         one.end().done(commit);
@@ -180,11 +175,6 @@ public final class BackendLoop {
       defragmenting = null;
       one.end().failed(e);
     }
-  }
-
-  private long pauseAfterStep(long begunNanos) {
-    long ended = world.clock().nanos();
-    return written && ended - writtenNanos < YIELDS_NANOS ? ended - begunNanos : 0;
   }
 
   /// @return the cancelled defragmentation; null when none is running
@@ -289,6 +279,10 @@ public final class BackendLoop {
 
   void schedule(long delayNanos, Runnable task) {
     loop.schedule(delayNanos, task);
+  }
+
+  BackgroundPace pace() {
+    return pace;
   }
 
   /// For other work that waits for the disk.

@@ -5,6 +5,7 @@ import dev.kvorum.env.Loop;
 import dev.kvorum.env.World;
 import dev.kvorum.member.config.IndexFileOptions;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.request.BackgroundPace;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.keys.IndexFile;
@@ -58,9 +59,8 @@ final class IndexFileJob {
     volatile boolean exists;
     /// The db's bytes in use when the last file was begun, or the store was opened.
     long inUseBytes;
-    /// The lineage and the header of the last stamp that was begun.
+    /// The db's lineage when the file was last stamped for a new one.
     long stampedLineage;
-    IndexFile.@Nullable Header stampedHeader;
 
     Saved(StateMachine machine) {
       keys = machine.keys();
@@ -139,7 +139,7 @@ final class IndexFileJob {
         || (store.exists && store.current() == null);
   }
 
-  /// On the backend loop. Each step is followed by a rest of the same length.
+  /// On the backend loop.
   private void step(Saved store, IndexFileWriter writer, long changeCount, long begunNanos) {
     if (!backendLoop.isWriting(store.backend) || writer.hasEnded()) {
       abandon();
@@ -150,17 +150,19 @@ final class IndexFileJob {
       if (file.disk().freeBytes(directory) < FREE_BYTES_MIN) {
         throw new IOException("the disk has less than " + (FREE_BYTES_MIN >> 20) + " MiB of free space");
       }
-      long stepBegun = clock.nanos();
+      BackgroundPace.Step step = backendLoop.pace().beginStep();
       IndexFile.Header header = writer.step(options.stepBytes(), syncs);
       if (header == null) {
-        backendLoop.schedule(clock.nanos() - stepBegun, () -> step(store, writer, changeCount, begunNanos));
+        backendLoop.schedule(step.pauseNanos(), () -> step(store, writer, changeCount, begunNanos));
         return;
       }
       writing = null;
       store.header = header;
       store.changeCount = changeCount;
       store.exists = true;
-      applyLoop.execute(() -> stampForLineage(store));
+      if (store.backend.lineage() != 0) {
+        stamp(store, header);
+      }
       LOG.atInfo()
           .addKeyValue("path", file.path().toString())
           .addKeyValue("revision", header.revision())
@@ -196,11 +198,9 @@ final class IndexFileJob {
   /// A lineage outlasts commits and kills, so its stamp does not wait for the stop.
   private void stampForLineage(Saved store) {
     long lineage = store.backend.lineage();
-    IndexFile.Header header = store.header;
-    if (lineage != 0 && header != null && (lineage != store.stampedLineage || !header.equals(store.stampedHeader))) {
+    if (lineage != 0 && lineage != store.stampedLineage) {
       store.stampedLineage = lineage;
-      store.stampedHeader = header;
-      backendLoop.execute(() -> stamp(store, header));
+      backendLoop.execute(() -> stamp(store, store.header));
     }
   }
 

@@ -9,6 +9,7 @@ import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.World;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.metrics.Meters;
+import dev.kvorum.member.request.BackgroundPace;
 import dev.kvorum.state.RequestHeader;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.StateOptions;
@@ -83,7 +84,9 @@ class BackendLoopTest {
       assertThat(machine.backend().committedIndex()).isEqualTo(9);
     }
     StateMachine old = written(config.dbFile(), "old", KEYS);
-    BackendLoop loop = new BackendLoop(world, config, old.backend(), Meters.NONE, (what, cause) -> halts.add(cause));
+    BackgroundPace pace = new BackgroundPace(world.clock());
+    BackendLoop loop =
+        new BackendLoop(world, config, old.backend(), Meters.NONE, pace, (what, cause) -> halts.add(cause));
     CountDownLatch held = new CountDownLatch(1);
     loop.execute(
         () -> {

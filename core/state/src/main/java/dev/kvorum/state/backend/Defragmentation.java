@@ -89,8 +89,8 @@ public final class Defragmentation implements AutoCloseable {
       if (!copySome(keysMax, bytesMax)) {
         return null;
       }
+      backend.requireUndamaged();
       if (old != null) {
-        old.requireUndamaged();
         copyChecksums().requireUndamaged();
         old.beforeReplacement(copyChecksums());
       }

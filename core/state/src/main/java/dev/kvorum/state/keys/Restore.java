@@ -144,13 +144,9 @@ final class Restore {
   /// Whether a stamped file tells which of its revisions the db still has. A compaction above the file's revision can
   /// have removed a key together with its later tombstone, and left no trace of that.
   private boolean determinesRecords(IndexFile.Header header) throws CorruptionException {
-    Cursor cursor = backend.read().keys().cursor();
-    byte[] last = cursor.last() ? cursor.key() : new byte[0];
-    long lastMain = RevisionKey.isValid(last, last.length) ? RevisionKey.main(last) : 0;
-    long compacted = compactedRevision(backend);
     return finished >= header.compactRevision()
-        && compacted <= header.revision()
-        && header.revision() <= Math.max(lastMain, compacted);
+        && Math.max(finished, scheduled) <= header.revision()
+        && header.revision() <= OfflineCompaction.newestRevision(backend);
   }
 
   /// Joins what the runs have read, and has them read the rest.
