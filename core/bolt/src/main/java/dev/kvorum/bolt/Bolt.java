@@ -60,7 +60,7 @@ public final class Bolt implements AutoCloseable {
     long aheadBytes = options.initialMapBytes();
     this.mapped = map(aheadBytes > fileBytes && file.canMapAhead(aheadBytes) ? aheadBytes : fileBytes);
     try {
-      Pages pages = new Pages(mapped.mapping, pageSize, meta.pageCount(), file.path());
+      Pages pages = pagesOf(meta);
       if (!options.readOnly()) {
         takeListedPages(pages, meta);
         if (checked != null) {
@@ -118,6 +118,11 @@ public final class Bolt implements AutoCloseable {
       opened.close();
       throw e;
     }
+  }
+
+  private Pages pagesOf(Meta meta) {
+    boolean exceedsCache = meta.pageCount() * pageSize > options.cacheBytes();
+    return new Pages(mapped.mapping, pageSize, meta.pageCount(), file.path(), exceedsCache);
   }
 
   private void takeListedPages(Pages pages, Meta meta) throws CorruptionException {
@@ -275,7 +280,7 @@ public final class Bolt implements AutoCloseable {
 
   /// Reads a state that is written but not published.
   long versionOf(Meta meta, ChecksumOptions.Content content) throws CorruptionException {
-    Pages pages = new Pages(mapped.mapping, pageSize, meta.pageCount(), file.path());
+    Pages pages = pagesOf(meta);
     Committed state = new Committed(meta, pages, mapped, 0, 0);
     try {
       return content.version(new ReadTx(this, state, pages));
@@ -391,7 +396,7 @@ public final class Bolt implements AutoCloseable {
 
   /// Makes `meta`, which is durable, what readers get from now on.
   void publish(Meta meta, PageRuns freed, PageRuns allocated) {
-    Pages pages = new Pages(mapped.mapping, pageSize, meta.pageCount(), file.path());
+    Pages pages = pagesOf(meta);
     long pending = pendingPages.size();
     Committed old = newest;
     newest = new Committed(meta, pages.verifyingReads(checksums), mapped, freePages.size(), pending);

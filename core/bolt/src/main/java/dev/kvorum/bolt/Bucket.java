@@ -98,11 +98,12 @@ public final class Bucket {
       if (id < 2 || id >= pages.pageCount || !mapping.isAtHand(id * pages.pageSize, pages.pageSize)) {
         return false;
       }
-      long at = pages.at(id);
-      long end = pages.end(at);
+      long at = id * pages.pageSize;
+      long end = Math.min(pages.end(at), pages.pageCount * pages.pageSize);
       if (end - at > pages.pageSize && !mapping.isAtHand(at, end - at)) {
         return false;
       }
+      pages.at(id); // checks the page, and may read all of it
       if (!pages.isBranch(at)) {
         return true;
       }

@@ -18,14 +18,21 @@ final class Pages {
   final Path file;
   private final @Nullable Checksums checksums;
   private final boolean verifiesAll;
+  private final boolean exceedsCache;
 
   Pages(DiskFile.Mapping map, int pageSize, long pageCount, Path file) {
-    this(map, pageSize, pageCount, file, null, false);
+    this(map, pageSize, pageCount, file, false);
+  }
+
+  /// @param exceedsCache see [BoltOptions#cacheBytes]
+  Pages(DiskFile.Mapping map, int pageSize, long pageCount, Path file, boolean exceedsCache) {
+    this(map, pageSize, pageCount, file, exceedsCache, null, false);
   }
 
   private Pages(
-      DiskFile.Mapping map, int pageSize, long pageCount, Path file, @Nullable Checksums checksums,
-      boolean verifiesAll) {
+      DiskFile.Mapping map, int pageSize, long pageCount, Path file, boolean exceedsCache,
+      @Nullable Checksums checksums, boolean verifiesAll) {
+    this.exceedsCache = exceedsCache;
     this.checksums = checksums;
     this.verifiesAll = verifiesAll;
     this.map = map;
@@ -36,12 +43,12 @@ final class Pages {
 
   /// The same pages, on which [#verifyRead] takes effect.
   Pages verifyingReads(@Nullable Checksums value) {
-    return new Pages(map, pageSize, pageCount, file, value, false);
+    return new Pages(map, pageSize, pageCount, file, exceedsCache, value, false);
   }
 
   /// The same pages, of which [#at] verifies each one completely.
   Pages verifyingAll() {
-    return new Pages(map, pageSize, pageCount, file, checksums, true);
+    return new Pages(map, pageSize, pageCount, file, exceedsCache, checksums, true);
   }
 
   boolean verifiesReads() {
@@ -79,6 +86,9 @@ final class Pages {
       throw corrupt(0, "reference to page " + id + ", out of bounds: " + pageCount);
     }
     long at = id * pageSize;
+    if (exceedsCache) {
+      map.load(at, pageSize);
+    }
     long found = map.getLong(at);
     long word = map.getLong(at + 8);
     if (found != id) {
@@ -91,6 +101,9 @@ final class Pages {
     long span = 1 + Page.overflow(word);
     if (span > pageCount - id) {
       throw corrupt(at, "page " + id + ": overflow " + (span - 1) + " out of bounds: " + pageCount);
+    }
+    if (exceedsCache && span > 1) {
+      map.load(at, span * pageSize);
     }
     int elementsEnd = Page.HEADER_BYTES + Page.count(word) * Page.ELEMENT_BYTES;
     if (elementsEnd > span * pageSize) {

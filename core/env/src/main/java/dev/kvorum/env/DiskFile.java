@@ -104,6 +104,10 @@ public interface DiskFile extends ReadableFile, AutoCloseable {
       return true;
     }
 
+    /// Brings these bytes into memory with a small read. Linux answers a page fault with a read of up to several
+    /// megabytes, which is wasted if the file does not fit into the memory. A series of adjacent calls reads ahead.
+    default void load(long from, long length) {}
+
     @Override
     void close();
   }

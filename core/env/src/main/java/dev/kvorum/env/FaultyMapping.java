@@ -48,6 +48,11 @@ final class FaultyMapping implements DiskFile.Mapping {
   }
 
   @Override
+  public void load(long from, long length) {
+    mapping.load(from, length);
+  }
+
+  @Override
   public void close() {
     if (disk.closing(this)) {
       mapping.close();

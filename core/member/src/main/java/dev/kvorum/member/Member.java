@@ -164,7 +164,7 @@ public final class Member {
       MemberConfig bounded =
           config
               .withRaft(raft -> raft.withLimits(raft.limits().withInflightBytes(inflight)))
-              .withBackend(backend -> backend.withHeapBytesMax(loadBytes));
+              .withBackend(backend -> backend.withHeapBytesMax(loadBytes).withCacheBytes(memory.plan().cacheBytes()));
       Startup.Result started = startup.open(context.world(), bounded, log);
       Bootstrap boot = started.boot();
       LOG.atInfo().addKeyValue("current-rev", boot.machine().keys().currentRevision()).log("kvstore restored");

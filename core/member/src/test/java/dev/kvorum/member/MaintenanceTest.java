@@ -32,7 +32,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,10 +81,10 @@ class MaintenanceTest {
 
   @Test
   void backgroundWorkYieldsToAPutOrALongReadAndThenNoLonger() throws Exception {
-    AtomicReference<BackgroundPace> pace = new AtomicReference<>();
+    CompletableFuture<BackgroundPace> pace = new CompletableFuture<>();
     Extension.Factory extensions =
         (local, actions) -> {
-          pace.set(local.backgroundPace());
+          pace.complete(local.backgroundPace());
           return List.of();
         };
     try (LiveMember live = LiveMember.start(LiveMember.config(directory), extensions)) {

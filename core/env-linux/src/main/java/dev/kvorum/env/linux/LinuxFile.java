@@ -100,8 +100,7 @@ final class LinuxFile implements DiskFile {
   public Mapping map(long length) throws IOException {
     Arena scope = Arena.ofShared();
     MemorySegment segment = Posix.map(descriptor(), length, path, scope);
-    PageCache cache = SystemCallFilter.MAY_KILL ? new PageCache(descriptor()) : null;
-    return new NativeMapping(segment, cache, () -> unmap(scope));
+    return new NativeMapping(segment, new PageCache(descriptor()), () -> unmap(scope));
   }
 
   /// The JVM takes up to half of a limit, and a defragmentation or a snapshot maps further files.

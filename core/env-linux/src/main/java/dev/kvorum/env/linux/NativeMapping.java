@@ -6,7 +6,6 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 
 /// A view of native memory. It reads numbers through byte buffers, because under C1 a read of a [MemorySegment] takes
 /// four times as long.
@@ -14,17 +13,20 @@ final class NativeMapping implements DiskFile.Mapping {
   private static final int WINDOW_BITS = 30;
   private static final int WINDOW_MASK = (1 << WINDOW_BITS) - 1;
 
+  /// A device reads so much about as quickly as one page, and it covers most leaves of a database.
+  private static final int LOAD_BYTES_MIN = 32 << 10;
+
   private final MemorySegment segment;
   /// One for each GiB. They overlap, so that each number lies inside one of them.
   private final ByteBuffer[] windows;
-  private final @Nullable PageCache cache;
+  private final PageCache cache;
   private final Runnable onClose;
   private final SeenPages seen = new SeenPages();
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  /// @param cache to ask instead of `mincore`; it is closed with this mapping
+  /// @param cache is closed with this mapping
   /// @param onClose ends the scope of `segment`
-  NativeMapping(MemorySegment segment, @Nullable PageCache cache, Runnable onClose) {
+  NativeMapping(MemorySegment segment, PageCache cache, Runnable onClose) {
     this.segment = segment;
     this.windows = new ByteBuffer[(int) (segment.byteSize() >> WINDOW_BITS) + 1];
     for (int i = 0; i < windows.length; i++) {
@@ -70,10 +72,7 @@ final class NativeMapping implements DiskFile.Mapping {
   public boolean isAtHand(long from, long length) {
     long now = System.nanoTime();
     long last = (from + length - 1) / Posix.PAGE_BYTES;
-    long page = from / Posix.PAGE_BYTES;
-    while (page <= last && seen.has(page, now)) {
-      page++;
-    }
+    long page = firstUnseen(from, last, now);
     if (page > last) {
       return true;
     }
@@ -86,8 +85,29 @@ final class NativeMapping implements DiskFile.Mapping {
     return true;
   }
 
+  @Override
+  public void load(long from, long length) {
+    long last = (from + length - 1) / Posix.PAGE_BYTES;
+    if (firstUnseen(from, last, System.nanoTime()) > last) {
+      return;
+    }
+    long loadBytes = Math.min(Math.max(length, LOAD_BYTES_MIN), size() - from);
+    // The first question spares a scan one for each page. The second spares a wait for bytes that nobody needs.
+    if (!isAtHand(from, loadBytes) && !isAtHand(from, length)) {
+      cache.load(from, loadBytes);
+    }
+  }
+
+  private long firstUnseen(long from, long lastPage, long nowNanos) {
+    long page = from / Posix.PAGE_BYTES;
+    while (page <= lastPage && seen.has(page, nowNanos)) {
+      page++;
+    }
+    return page;
+  }
+
   private boolean isInMemory(long from, long length, long firstUnseenPage, long lastPage) {
-    if (cache != null) {
+    if (SystemCallFilter.MAY_KILL) {
       return cache.holds(firstUnseenPage, lastPage);
     }
     return Posix.isInMemory(segment, from, length);
@@ -96,9 +116,7 @@ final class NativeMapping implements DiskFile.Mapping {
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
-      if (cache != null) {
-        cache.close();
-      }
+      cache.close();
       onClose.run();
     }
   }

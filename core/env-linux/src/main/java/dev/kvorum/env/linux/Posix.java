@@ -74,6 +74,7 @@ public final class Posix {
   private static final MemorySegment MMAP = function("mmap");
   private static final MemorySegment MUNMAP = function("munmap");
   private static final MemorySegment MINCORE = function("mincore");
+  private static final MemorySegment PREAD = function("pread");
   private static final MemorySegment PREADV2 = function("preadv2");
   static final long PAGE_BYTES = pageBytes();
   private static final MemorySegment FALLOCATE = function("posix_fallocate");
@@ -289,6 +290,13 @@ public final class Posix {
       MemorySegment limits = arena.allocate(JAVA_LONG, 2);
       long soft = call("getrlimit", RLIMIT_AS, limits.address()) == 0 ? limits.get(JAVA_LONG, 0) : -1;
       return soft < 0 ? Long.MAX_VALUE : soft;
+    }
+  }
+
+  /// @return the number of bytes, or -1
+  static long read(int fd, MemorySegment target, long position) {
+    try (Arena arena = Arena.ofConfined()) {
+      return call(PREAD, callState(arena), fd, target.address(), target.byteSize(), position, 0, 0);
     }
   }
 

@@ -33,15 +33,36 @@ class LinuxDiskTest extends LocalDiskContract {
         assertThat(map.isAtHand(0, 1 << 20)).isTrue();
         assertThat(map.isAtHand(5_000, 1)).isTrue();
       }
-      file.sync();
-      Process forget =
-          new ProcessBuilder("dd", "of=" + path, "oflag=nocache", "conv=notrunc,fdatasync", "count=0").start();
-      assumeTrue(forget.waitFor() == 0, "dd can do this");
+      evict(file);
       try (DiskFile.Mapping map = file.map(1 << 20)) {
         assumeTrue(!map.isAtHand(0, 1 << 20), "the file system forgets");
         assertThat(map.isAtHand(1 << 19, 1)).isFalse();
         map.getByte(1 << 19);
         assertThat(map.isAtHand(1 << 19, 1)).isTrue();
+      }
+    }
+  }
+
+  private static void evict(DiskFile file) throws Exception {
+    file.sync();
+    Process forget =
+        new ProcessBuilder("dd", "of=" + file.path(), "oflag=nocache", "conv=notrunc,fdatasync", "count=0").start();
+    assumeTrue(forget.waitFor() == 0, "dd can do this");
+  }
+
+  @Test
+  void aLoadedPageBringsFewOthersIntoMemory() throws Exception {
+    try (DiskFile file = disk.open(directory.resolve("f"), Disk.OpenMode.CREATE_NEW)) {
+      file.write(ByteBuffer.allocate(1 << 20), 0);
+      evict(file);
+      try (DiskFile.Mapping map = file.map(1 << 20)) {
+        assumeTrue(!map.isAtHand(0, 1 << 20), "the file system forgets");
+        map.load(1 << 19, 4096);
+        assertThat(map.isAtHand(1 << 19, 4096)).isTrue();
+        map.getByte(1 << 19);
+        map.load((1 << 20) - 4096, 4096);
+        assertThat(map.isAtHand((1 << 19) - 4096, 1)).isFalse();
+        assertThat(map.isAtHand((1 << 19) + (64 << 10), 1)).isFalse();
       }
     }
   }

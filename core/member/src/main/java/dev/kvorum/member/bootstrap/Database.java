@@ -110,7 +110,8 @@ final class Database {
         BoltOptions.defaults()
             .withNoSync(config.log().wal().unsafeNoSync())
             .withInitialMapBytes(mapBytes(config))
-            .withJournaledBytesMin(config.backend().indexFile().readBytesMax()),
+            .withJournaledBytesMin(config.backend().indexFile().readBytesMax())
+            .withCacheBytes(config.backend().cacheBytes()),
         world.failpoints(),
         config.batches().changesHeld());
   }

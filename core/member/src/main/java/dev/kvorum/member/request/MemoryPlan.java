@@ -217,6 +217,11 @@ public final class MemoryPlan {
     return bounds.ownsJvm() ? Math.max(heapBytes() - neededBytes, keyBytesMax()) : Long.MAX_VALUE;
   }
 
+  /// About what the process leaves to the page cache: the heap is half of its memory. A library knows no limit.
+  public long cacheBytes() {
+    return bounds.ownsJvm() ? heapBytes() : Long.MAX_VALUE;
+  }
+
   /// Above this, new connections are closed.
   public long connectionBytesMax() {
     return freeBytes / 2;
