@@ -89,8 +89,8 @@ class MaintenanceTest {
         };
     try (LiveMember live = LiveMember.start(LiveMember.config(directory), extensions)) {
       BackgroundPace.Step besidePuts = pace.get().beginStep();
-      for (int i = 0; i < 50; i++) {
-        live.put("k" + i, "v".repeat(100_000));
+      for (int i = 0; i <= LiveMember.config(directory).batches().inlineKeys(); i++) {
+        live.put("k" + i, "v");
       }
       assertThat(besidePuts.hasRequestWaited()).isTrue();
       awaitNoRequest(pace.get());
