@@ -134,7 +134,7 @@ public final class Bolt implements AutoCloseable {
   /// Free is what is not reachable, whether the file has a list or not: only the walk proves that a page has one use,
   /// and a list that contradicts it would have live pages overwritten.
   private void proveFreePages(Pages pages, Meta meta) throws CorruptionException {
-    freeAllExcept(PageWalk.used(pages, meta), pages, meta);
+    freeAllExcept(PageWalk.used(pages, meta, PageWalk.Visitor.NONE), pages, meta);
   }
 
   private void freeAllExcept(PageSet reached, Pages pages, Meta meta) throws CorruptionException {

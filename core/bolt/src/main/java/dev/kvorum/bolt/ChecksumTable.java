@@ -2,6 +2,7 @@ package dev.kvorum.bolt;
 
 import dev.kvorum.env.DiskFile;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
@@ -16,38 +17,64 @@ final class ChecksumTable {
   private static final ThreadLocal<byte[]> SCRATCH = ThreadLocal.withInitial(() -> new byte[4096]);
 
   private final int pageSize;
-  private final PageSet used;
+  private final PageSet used = new PageSet();
   private volatile int[][] chunks = new int[0][];
   private PageDigest digest = PageDigest.EMPTY;
 
-  private ChecksumTable(int pageSize, PageSet used) {
+  private ChecksumTable(int pageSize) {
     this.pageSize = pageSize;
-    this.used = used;
   }
 
   static ChecksumTable empty(int pageSize) {
-    return new ChecksumTable(pageSize, new PageSet());
+    return new ChecksumTable(pageSize);
   }
 
-  /// Reads all pages of `used`, and takes over that set.
-  static ChecksumTable read(DiskFile file, int pageSize, PageSet used) throws IOException {
-    ChecksumTable table = new ChecksumTable(pageSize, used);
-    ByteBuffer buffer = ByteBuffer.allocate((int) Math.max(pageSize, Math.min(READ_BYTES, used.size() * pageSize)));
-    long id = used.next(0);
-    while (id >= 0) {
-      int count = table.readRun(file, id, buffer, buffer.capacity() / pageSize);
-      table.add(id, buffer);
-      id = used.next(id + count);
+  /// Reads all pages that the state `meta` uses. It reads them during the walk that finds them, because a second pass
+  /// over a large file would find nothing in the cache.
+  static ChecksumTable read(DiskFile file, Pages pages, Meta meta) throws IOException {
+    ChecksumTable table = empty(pages.pageSize);
+    RunReader reader = table.new RunReader(file, pages.pageCount);
+    try {
+      PageWalk.used(pages, meta, reader);
+      reader.read();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
     return table;
   }
 
-  /// Fills `buffer` with the consecutive pages in use from `id` on, and flips it. Returns their number.
-  private int readRun(DiskFile file, long id, ByteBuffer buffer, int countMax) throws IOException {
-    int count = (int) Math.min(countMax, used.runFrom(id, countMax));
-    file.readFully(buffer.clear().limit(count * pageSize), id * pageSize);
-    buffer.flip();
-    return count;
+  /// Adds pages to the table, with one read for adjacent ones.
+  private final class RunReader implements PageWalk.Visitor {
+    private final DiskFile file;
+    private final ByteBuffer buffer;
+    private long firstId;
+    private int count;
+
+    RunReader(DiskFile file, long pageCount) {
+      this.file = file;
+      this.buffer = ByteBuffer.allocate((int) Math.min(READ_BYTES, pageCount * pageSize));
+    }
+
+    @Override
+    public void page(long id, int span) {
+      for (long next = id; next < id + span; next++) {
+        if (next != firstId + count || count * pageSize == buffer.capacity()) {
+          read();
+          firstId = next;
+        }
+        count++;
+      }
+    }
+
+    void read() {
+      try {
+        file.readFully(buffer.clear().limit(count * pageSize), firstId * pageSize);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      add(firstId, buffer.flip());
+      count = 0;
+    }
   }
 
   /// @param pages whole pages, from index 0 to the limit

@@ -52,8 +52,7 @@ public final class Checksums {
       }
     }
     this.isFromJournal = replayed != null;
-    this.table =
-        replayed != null ? replayed : ChecksumTable.read(bolt.file(), bolt.pageSize(), PageWalk.used(pages, meta));
+    this.table = replayed != null ? replayed : ChecksumTable.read(bolt.file(), pages, meta);
   }
 
   /// The journal that belongs to a checksum file.

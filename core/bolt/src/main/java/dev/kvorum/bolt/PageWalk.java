@@ -8,6 +8,8 @@ import dev.kvorum.env.CorruptionException;
 final class PageWalk {
   /// Called once for each page, before its children.
   interface Visitor {
+    Visitor NONE = (id, span) -> {};
+
     void page(long id, int span) throws CorruptionException;
   }
 
@@ -32,6 +34,10 @@ final class PageWalk {
   /// @throws CorruptionException when a page is reached twice, or a key is out of order, so that a search would miss it
   ///     or the keys after it
   static PageSet reachable(Pages pages, long root) throws CorruptionException {
+    return reachable(pages, root, Visitor.NONE);
+  }
+
+  private static PageSet reachable(Pages pages, long root, Visitor also) throws CorruptionException {
     PageSet reached = new PageSet();
     Visitor visitor = (id, span) -> {
       for (long p = id; p < id + span; p++) {
@@ -39,19 +45,21 @@ final class PageWalk {
           throw pages.corrupt(p * pages.pageSize, "page " + p + ": multiple references");
         }
       }
+      also.page(id, span);
     };
     new PageWalk(pages, visitor, true).walk(root);
     return reached;
   }
 
   /// The [#reachable] pages of a state, and the pages of its list of free pages.
-  static PageSet used(Pages pages, Meta meta) throws CorruptionException {
-    PageSet used = reachable(pages, meta.root());
+  static PageSet used(Pages pages, Meta meta, Visitor visitor) throws CorruptionException {
+    PageSet used = reachable(pages, meta.root(), visitor);
     int listSpan = meta.hasFreelist() ? FreelistPage.read(pages, meta.freelist(), free -> {}) : 0;
     for (long id = meta.freelist(); id < meta.freelist() + listSpan; id++) {
       if (!used.add(id)) {
         throw pages.corrupt(id * pages.pageSize, "page " + id + ": multiple references");
       }
+      visitor.page(id, 1);
     }
     return used;
   }

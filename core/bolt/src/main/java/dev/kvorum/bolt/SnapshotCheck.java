@@ -57,9 +57,8 @@ public final class SnapshotCheck {
   public static String verifyCopy(Disk disk, Path copy, String digest, ChecksumOptions.Content content)
       throws IOException {
     try (Bolt bolt = Bolt.open(disk, copy, BoltOptions.reading()); ReadTx tx = bolt.beginRead()) {
-      PageSet used = PageWalk.used(tx.pages(), tx.meta());
       if (MetaPages.read(bolt.file()).older() == null
-          || !ChecksumTable.read(bolt.file(), bolt.pageSize(), used).digest().text().equals(digest)) {
+          || !ChecksumTable.read(bolt.file(), tx.pages(), tx.meta()).digest().text().equals(digest)) {
         throw new CorruptionException(copy, 0, MISMATCH);
       }
       return identity(bolt.versionOf(tx.meta(), content), tx.meta().txid(), tx.meta().root());
