@@ -66,10 +66,8 @@ public final class RevisionSweep {
       }
       int recordLength = cursor.valueLength();
       bytes += recordLength; // also of a row that is passed over, because it may share a page with a deleted one
-      long wanted = marks.next(main);
-      if (wanted > main) {
+      if (marks.skip(main, RevisionKey.sub(key), next)) {
         bytes += JUMP_BYTES;
-        RevisionKey.write(next, wanted, 0);
         more = cursor.seek(next);
       } else {
         record = record.length < recordLength ? new byte[recordLength] : record;

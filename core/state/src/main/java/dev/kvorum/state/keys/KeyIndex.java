@@ -392,7 +392,7 @@ public final class KeyIndex implements RevisionRun.Target {
     for (int row = 0; row < leaf.size(); row++) {
       KeyEntry old = leaf.entry(row);
       for (int at = 0, end = old.firstKept(rev); at < end && old.mainAt(at) <= dropped.last(); at++) {
-        dropped.mark(old.mainAt(at));
+        dropped.mark(old.mainAt(at), old.subAt(at));
       }
       KeyEntry entry = old.compacted(rev);
       if (entry != null) {

@@ -56,6 +56,11 @@ class CompactionHashesTest {
         rig.put(key, "v".repeat(random.nextInt(300)));
       }
     }
+    KvTxn puts = rig.store.begin();
+    for (int key = random.nextInt(200); key < 200; key += 7) {
+      puts.put(Bytes.utf8("k" + key), Bytes.utf8("t"), 0);
+    }
+    puts.end();
     if (random.nextInt(12) == 0) {
       KvTxn txn = rig.store.begin();
       txn.deleteRange(KeyRange.all());
@@ -68,8 +73,12 @@ class CompactionHashesTest {
   @SeededTest
   void aCompactionVisitsOnlyTheNewRevisionsAndTheOldOnesThatGo() throws IOException {
     try (StoreRig rig = new StoreRig(directory.resolve("db"))) {
-      for (int i = 0; i < 20_000; i++) {
-        rig.put("k" + i, "old");
+      for (int first = 0; first < 20_000; first += 100) {
+        KvTxn txn = rig.store.begin();
+        for (int i = first; i < first + 100; i++) {
+          txn.put(Bytes.utf8("k" + i), Bytes.utf8("old"), 0);
+        }
+        txn.end();
       }
       compact(rig);
       random.ints(0, 20_000).distinct().limit(50).forEach(i -> rig.put("k" + i, "new"));
