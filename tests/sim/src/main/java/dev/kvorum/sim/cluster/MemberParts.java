@@ -31,6 +31,7 @@ final class MemberParts {
   private final @Nullable BackupTarget target;
   private final @Nullable RestoreSource source;
   private final Succession succession;
+  private @Nullable MemberView view;
 
   MemberParts(Cluster cluster, Node node, MemberContext context, SimLinks net, Succession.Listener listener) {
     this.context = context;
@@ -53,6 +54,11 @@ final class MemberParts {
     return succession;
   }
 
+  /// Null before the member has started.
+  @Nullable MemberView view() {
+    return view;
+  }
+
   /// @param origin for a member without `--self-heal`
   Member start(FirstStart origin) throws IOException {
     Startup startup =
@@ -63,6 +69,7 @@ final class MemberParts {
   }
 
   private List<Extension> extensions(MemberView local, MemberActions actions) {
+    view = local;
     List<Extension> extensions = new ArrayList<>();
     extensions.add(new Healing(local, actions, succession.status()));
     extensions.add(succession.extension(local, actions));

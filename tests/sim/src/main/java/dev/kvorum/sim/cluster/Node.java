@@ -7,6 +7,7 @@ import dev.kvorum.healing.join.StartState;
 import dev.kvorum.healing.succession.CommandService;
 import dev.kvorum.healing.succession.Succession;
 import dev.kvorum.member.Member;
+import dev.kvorum.member.MemberView;
 import dev.kvorum.member.bootstrap.DamagedDataException;
 import dev.kvorum.member.bootstrap.Origin;
 import dev.kvorum.member.config.ClusterOptions;
@@ -38,6 +39,7 @@ import dev.kvorum.state.membership.MembershipView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -78,6 +80,7 @@ public final class Node {
   private @Nullable SimLinks links;
   private @Nullable Member member;
   private @Nullable Succession succession;
+  private @Nullable MemberView memberView;
   /// Whether the client port of a member that is not ready accepts an operator.
   private boolean acceptsOperator;
   private StartState state = StartState.OPENING;
@@ -177,6 +180,11 @@ public final class Node {
   /// The sum of `etcd_debugging_lease_renewed_total` over all processes of this machine.
   long leasesRenewed() {
     return leasesRenewed;
+  }
+
+  /// Of the member that was started last.
+  MemberView memberView() {
+    return Objects.requireNonNull(memberView);
   }
 
   /// The running member; null when there is none.
@@ -303,6 +311,7 @@ public final class Node {
       MemberParts parts = new MemberParts(cluster, this, context, net, observer);
       succession = parts.succession();
       Member started = parts.start(this::origin);
+      memberView = parts.view();
       cluster.scenario().noise().setQuota(started);
       member = started;
       id = started.memberId();

@@ -7,6 +7,7 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.etcdserverpb.MemberUpdateRequest;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.Member;
+import dev.kvorum.member.lease.RenewalStream;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.raft.Message;
@@ -134,7 +135,10 @@ class StalledMembersTest {
     new KeepAliveStream(asked, "test", response -> ttls.add(response.ttlSeconds())).renew(1);
     putTenTimesASecond(placed, 30, () -> !ttls.isEmpty());
 
-    assertThat(ttls).as("the TTL, less the wait").containsExactly(1L);
+    assertThat(ttls).singleElement().isIn(1L, 2L);
+    assertThat(leader.memberView().clients().leaseRemainingNanos(1))
+        .as("the time that the lease has left, against the answer")
+        .isGreaterThanOrEqualTo(ttls.getFirst() * SECOND - RenewalStream.AGE_NANOS_MAX);
     assertThat(Stage.leads(leader)).isTrue();
     return placed.stage.scheduler.now() - askedNanos;
   }
