@@ -89,6 +89,36 @@ func TestAStoreThatDoesNotFitIsRefusedAndCompactedOffline(t *testing.T) {
 	harness.Must(t, errorOf(s.client.Put(s.ctx, "again", "v")))
 }
 
+// etcd takes no snapshot for 10,000 entries, so all of these values are in the
+// part of its WAL that a start reads.
+func TestEtcdsLogOfLargeValuesNeedsNoMemory(t *testing.T) {
+	if harness.SubjectIsReal() {
+		t.Skip("needs Kvorum as the server under test: etcd has no memory limit")
+	}
+	m := harness.NewMember(t, "m0", harness.Reference())
+	m.Start(t)
+	client, value := m.Client(t), strings.Repeat("v", 1_000_000)
+	for range 100 {
+		harness.Must(t, errorOf(client.Put(t.Context(), "k", value)))
+	}
+	harness.Must(t, errorOf(client.Defragment(t.Context(), m.Endpoint()))) // commits the database
+	m.Kill()
+
+	harness.Succeeded(t, harness.Run(patience, "", []string{"KVORUM_JAVA_OPTS=-Xmx48m"},
+		harness.SubjectTool("etcdutl"), "compact", "--data-dir", m.Dir))
+	m.Env = limited("128m")
+	for i, binary := range []string{harness.Subject(), harness.Reference()} {
+		m.Binary = binary
+		m.Start(t)
+		put, err := m.Client(t).Put(t.Context(), "k", "v", clientv3.WithPrevKV())
+		harness.Must(t, err)
+		if put.PrevKv.Version != int64(100+i) {
+			t.Fatalf("%s has version %d of the key", binary, put.PrevKv.Version)
+		}
+		m.Kill()
+	}
+}
+
 func start(t *testing.T, memory string) *store {
 	if harness.SubjectIsReal() {
 		t.Skip("needs Kvorum as the server under test: etcd has no memory limit")

@@ -8,6 +8,9 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.Disks;
+import dev.kvorum.env.RealWorld;
+import dev.kvorum.member.bootstrap.Bootstrap;
+import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.bootstrap.StartupException;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.Caller;
@@ -28,6 +31,7 @@ import dev.kvorum.wal.SnapStore;
 import dev.kvorum.wal.Wal;
 import dev.kvorum.wal.WalMetadata;
 import dev.kvorum.wal.WalOptions;
+import dev.kvorum.wal.WalReading;
 import dev.kvorum.wal.WalSnapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -82,6 +86,29 @@ class BootstrapTest {
         any = disk.list(config().snapDir()).stream().anyMatch(name -> name.endsWith(".snap"));
       }
       assertThat(any).isTrue();
+    }
+  }
+
+  /// As after etcd, or a member with more memory.
+  @Test
+  void aStartDoesNotLoadALargeLogThatIsApplied() throws Exception {
+    try (LiveMember member = LiveMember.start(config(), disk)) {
+      for (int i = 0; i < 30; i++) {
+        member.put("k" + i, "v".repeat(100_000));
+      }
+    }
+    assertThat(WalReading.findStart(disk, config().walDir()).snapshot().index()).isZero();
+    MemberConfig small = config().withBackend(backend -> backend.withHeapBytesMax(8 << 20));
+
+    Bootstrap boot = Bootstrap.run(RealWorld.create(1), small, FirstStart.founding(small));
+    long applied = boot.machine().backend().committedIndex();
+    boot.close();
+
+    assertThat(boot.log().firstIndex()).isEqualTo(applied + 1);
+    assertThat(WalReading.findStart(disk, config().walDir()).snapshot().index()).isEqualTo(applied);
+    try (LiveMember member = LiveMember.start(small)) {
+      member.put("later", "v");
+      assertThat(member.all().getCount()).isEqualTo(31);
     }
   }
 

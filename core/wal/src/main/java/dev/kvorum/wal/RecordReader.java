@@ -97,6 +97,10 @@ final class RecordReader {
     return new ProtoReader(window, dataStart, dataEnd);
   }
 
+  int dataLength() {
+    return dataEnd - dataStart;
+  }
+
   byte[] copyOfData() {
     return Arrays.copyOfRange(window, dataStart, dataEnd);
   }

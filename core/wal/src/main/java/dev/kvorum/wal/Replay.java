@@ -29,6 +29,7 @@ final class Replay {
   private final List<Entry> entries = new ArrayList<>();
   private final List<WalSnapshot> snapshots = new ArrayList<>();
   private final boolean keepEntries;
+  private final long appliedIndex;
   private HardState hardState = HardState.EMPTY;
   private @Nullable Bytes metadata;
   private long lastIndex;
@@ -47,19 +48,25 @@ final class Replay {
   /// How many of the entries were read before the start and belong to another log than it.
   private int strangers;
 
-  private Replay(RecordReader reader, WalSnapshot start, boolean keepEntries) {
+  /// Of the entries that were read since the last record of a snapshot.
+  private long entryBytes;
+
+  private Replay(RecordReader reader, WalSnapshot start, boolean keepEntries, long appliedIndex) {
+    this.appliedIndex = appliedIndex;
     this.reader = reader;
     this.start = start;
     this.keepEntries = keepEntries;
     lastIndex = start.index();
   }
 
-  static Replay entriesAfter(WalSnapshot start, List<? extends ReadableFile> segments) throws IOException {
-    return new Replay(new RecordReader(segments), start, true);
+  /// @param appliedIndex normal entries up to this index are kept without their data
+  static Replay entriesAfter(WalSnapshot start, long appliedIndex, List<? extends ReadableFile> segments)
+      throws IOException {
+    return new Replay(new RecordReader(segments), start, true, appliedIndex);
   }
 
   static Replay snapshotsOf(List<? extends ReadableFile> segments) throws IOException {
-    return new Replay(new RecordReader(segments), WalSnapshot.EMPTY, false);
+    return new Replay(new RecordReader(segments), WalSnapshot.EMPTY, false, 0);
   }
 
   /// Reads to the end. @return END or TORN
@@ -89,6 +96,7 @@ final class Replay {
       case RecordType.METADATA -> takeMetadata();
       case RecordType.ENTRY -> {
         requirePossible(reader.data());
+        entryBytes += reader.dataLength();
         if (keepEntries) {
           takeEntry(RaftCodec.decodeEntry(reader.data()));
         }
@@ -157,7 +165,8 @@ final class Replay {
       entries.subList((int) position, entries.size()).clear();
       strangers = Math.min(strangers, (int) position);
     }
-    entries.add(entry);
+    boolean dropsData = entry.type() == EntryType.NORMAL && Long.compareUnsigned(entry.index(), appliedIndex) <= 0;
+    entries.add(dropsData ? Entry.normal(entry.term(), entry.index(), Bytes.EMPTY) : entry);
     lastIndex = entry.index();
   }
 
@@ -194,6 +203,7 @@ final class Replay {
 
   private void takeSnapshot(WalSnapshot snapshot) throws CorruptionException {
     snapshots.add(snapshot);
+    entryBytes = 0;
     if (Long.compareUnsigned(snapshot.index(), markedIndex) > 0) {
       markedIndex = snapshot.index();
     }
@@ -255,6 +265,10 @@ final class Replay {
     return snapshots.stream()
         .filter(snapshot -> Long.compareUnsigned(snapshot.index(), hardState.commit()) <= 0)
         .toList();
+  }
+
+  long entryBytes() {
+    return entryBytes;
   }
 
   long lastIndex() {

@@ -80,18 +80,25 @@ public final class WalOpening implements AutoCloseable {
   /// @throws dev.kvorum.env.CorruptionException when anything but the tail of the last segment is damaged
   /// @throws WalException when the log does not fit `start`, or another process holds it
   public static WalOpening find(Disk disk, Path directory, WalSnapshot start, WalOptions options) throws IOException {
+    return find(disk, directory, start, 0, options);
+  }
+
+  /// The same in less memory: the normal entries up to `appliedIndex` come without their data.
+  public static WalOpening find(Disk disk, Path directory, WalSnapshot start, long appliedIndex, WalOptions options)
+      throws IOException {
     List<SegmentName> all = SegmentName.list(disk, directory);
-    return SegmentName.read(all, start.index(), names -> find(disk, directory, start, options, names));
+    return SegmentName.read(all, start.index(), names -> find(disk, directory, start, appliedIndex, options, names));
   }
 
   private static WalOpening find(
-      Disk disk, Path directory, WalSnapshot start, WalOptions options, List<SegmentName> names) throws IOException {
+      Disk disk, Path directory, WalSnapshot start, long appliedIndex, WalOptions options, List<SegmentName> names)
+      throws IOException {
     ArrayDeque<Segment> segments = new ArrayDeque<>();
     try {
       for (SegmentName name : names) {
         segments.add(Segment.open(disk, directory, name));
       }
-      return new WalOpening(disk, directory, start, options, segments);
+      return new WalOpening(disk, directory, start, appliedIndex, options, segments);
     } catch (Throwable e) {
       closeAll(segments.stream().map(Segment::file).toList());
       throw e;
@@ -99,13 +106,13 @@ public final class WalOpening implements AutoCloseable {
   }
 
   private WalOpening(
-      Disk disk, Path directory, WalSnapshot start, WalOptions options, ArrayDeque<Segment> segments)
+      Disk disk, Path directory, WalSnapshot start, long appliedIndex, WalOptions options, ArrayDeque<Segment> segments)
       throws IOException {
     this.disk = disk;
     this.directory = directory;
     this.options = options;
     this.segments = segments;
-    replay = Replay.entriesAfter(start, segments.stream().map(Segment::file).toList());
+    replay = Replay.entriesAfter(start, appliedIndex, segments.stream().map(Segment::file).toList());
     outcome = replay.run();
     replay.requireStart();
     metadata = replay.metadata();

@@ -28,15 +28,20 @@ public final class WalReading {
   /// @throws dev.kvorum.env.CorruptionException when anything else is damaged
   /// @throws WalException when the log does not fit `start`
   public static Contents read(Disk disk, Path directory, WalSnapshot start) throws IOException {
-    List<SegmentName> all = SegmentName.list(disk, directory);
-    return SegmentName.read(all, start.index(), segments -> read(disk, directory, start, segments));
+    return read(disk, directory, start, 0);
   }
 
-  private static Contents read(Disk disk, Path directory, WalSnapshot start, List<SegmentName> segments)
-      throws IOException {
+  /// The same in less memory: the normal entries up to `appliedIndex` come without their data.
+  public static Contents read(Disk disk, Path directory, WalSnapshot start, long appliedIndex) throws IOException {
+    List<SegmentName> all = SegmentName.list(disk, directory);
+    return SegmentName.read(all, start.index(), segments -> read(disk, directory, start, appliedIndex, segments));
+  }
+
+  private static Contents read(
+      Disk disk, Path directory, WalSnapshot start, long appliedIndex, List<SegmentName> segments) throws IOException {
     List<DiskFile> files = openAll(disk, directory, segments);
     try {
-      Replay replay = Replay.entriesAfter(start, files);
+      Replay replay = Replay.entriesAfter(start, appliedIndex, files);
       boolean torn = replay.run() == RecordReader.Outcome.TORN;
       replay.requireStart();
       return new Contents(replay.metadata(), replay.hardState(), List.copyOf(replay.entries()), torn);
@@ -49,7 +54,8 @@ public final class WalReading {
   ///
   /// @param snapshot the last of the [#validSnapshots], or [WalSnapshot#EMPTY]
   /// @param ignored why the obsolete segments cannot be read, and which they are; null if all segments are sound
-  public record Start(WalSnapshot snapshot, @Nullable String ignored) {}
+  /// @param entryBytes about the size of the entries after the snapshot
+  public record Start(WalSnapshot snapshot, @Nullable String ignored, long entryBytes) {}
 
   /// Ignores damaged, unreadable and missing segments if they are obsolete: all their entries precede the snapshot.
   ///
@@ -62,22 +68,24 @@ public final class WalReading {
     IOException failure = null;
     int first = 0;
     do {
-      List<WalSnapshot> marks;
+      Snapshots found;
       try {
-        marks = validSnapshots(disk, directory, all.subList(first, all.size()));
+        found = readSnapshots(disk, directory, all.subList(first, all.size()));
       } catch (IOException e) {
         failure = e;
         first = Math.max(first + 1, indexOfDamaged(all, directory, e)); // its predecessor may be the cause
         continue;
       }
+      List<WalSnapshot> marks = found.valid();
       WalSnapshot start = marks.isEmpty() ? WalSnapshot.EMPTY : marks.getLast();
       if (failure == null) {
-        return new Start(start, null);
+        return new Start(start, null, found.entryBytes());
       }
       if (marks.isEmpty() || Long.compareUnsigned(all.get(first).index(), start.index()) > 0) {
         break;
       }
-      return new Start(start, failure.getMessage() + "; the files before " + all.get(first).file() + " are obsolete");
+      String ignored = failure.getMessage() + "; the files before " + all.get(first).file() + " are obsolete";
+      return new Start(start, ignored, found.entryBytes());
     } while (first < all.size());
     throw failure;
   }
@@ -94,19 +102,20 @@ public final class WalReading {
   ///
   /// [WalSnapshot#EMPTY] is the first of them until the segment that says so is purged.
   public static List<WalSnapshot> validSnapshots(Disk disk, Path directory) throws IOException {
-    return validSnapshots(disk, directory, SegmentName.list(disk, directory));
+    return readSnapshots(disk, directory, SegmentName.list(disk, directory)).valid();
   }
 
-  private static List<WalSnapshot> validSnapshots(Disk disk, Path directory, List<SegmentName> segments)
-      throws IOException {
+  private record Snapshots(List<WalSnapshot> valid, long entryBytes) {}
+
+  private static Snapshots readSnapshots(Disk disk, Path directory, List<SegmentName> segments) throws IOException {
     List<DiskFile> files = openAll(disk, directory, segments);
     if (files.isEmpty()) {
-      return List.of();
+      return new Snapshots(List.of(), 0);
     }
     try {
       Replay replay = Replay.snapshotsOf(files);
       replay.run();
-      return replay.committedSnapshots();
+      return new Snapshots(replay.committedSnapshots(), replay.entryBytes());
     } finally {
       WalOpening.closeAll(files);
     }

@@ -144,7 +144,9 @@ class WalRotTest {
   void aStartIgnoresExactlyTheObsoleteSegments() throws Exception {
     WalSnapshot start = marks.getLast();
     WalReading.Contents expected = WalReading.read(disk, LogLife.DIRECTORY, start);
-    assertThat(WalReading.findStart(disk, LogLife.DIRECTORY)).isEqualTo(new WalReading.Start(start, null));
+    assertThat(WalReading.findStart(disk, LogLife.DIRECTORY))
+        .extracting(WalReading.Start::snapshot, WalReading.Start::ignored)
+        .containsExactly(start, null);
     List<SegmentName> names = SegmentName.list(disk, LogLife.DIRECTORY);
     long obsolete = names.stream().filter(name -> name.index() <= start.index()).count() - 1;
     assertThat(obsolete).isPositive();

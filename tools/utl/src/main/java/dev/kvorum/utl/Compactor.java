@@ -66,7 +66,7 @@ final class Compactor {
     WalSnapshot start = WalReading.findStart(disk, directory).snapshot();
     long applied = backend.committedIndex();
     long oldest = Long.MAX_VALUE;
-    for (Entry entry : WalReading.read(disk, directory, start).entries()) {
+    for (Entry entry : WalReading.read(disk, directory, start, applied).entries()) {
       if (entry.index() > applied
           && entry.type() == EntryType.NORMAL
           && !entry.data().isEmpty()

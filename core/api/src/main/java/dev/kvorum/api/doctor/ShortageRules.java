@@ -45,7 +45,8 @@ final class ShortageRules {
     return new Finding(
         Problem.LOW_MEMORY, true, member.id(),
         "Keys and leases fill their memory in member " + member.label() + ". Puts fail with \"too many requests\".",
-        "Raise the memory limit and restart the member, or delete keys and compact. The command shows the prefixes.",
+        "Raise the memory limit and restart the member. Or delete keys, compact, put one small key and compact again."
+            + " The command shows the prefixes.",
         cluster.etcdctl("du"));
   }
 

@@ -26,7 +26,7 @@ record OwnData(Disk disk, MemberConfig config) {
   long usedClusterId() {
     try {
       WalSnapshot start = WalReading.findStart(disk, config.walDir()).snapshot();
-      WalReading.Contents log = WalReading.read(disk, config.walDir(), start);
+      WalReading.Contents log = WalReading.read(disk, config.walDir(), start, Long.MAX_VALUE);
       long lastTerm = log.entries().isEmpty() ? start.term() : log.entries().getLast().term();
       return lastTerm > Founding.TERM ? log.metadata().clusterId() : 0;
     } catch (IOException unreadable) {

@@ -60,6 +60,9 @@ public record Bootstrap(
   private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
   private static final Logger RAFT_LOG = LoggerFactory.getLogger("raft");
 
+  /// A log that needs more than this part of the memory for loading is shortened by a [StartSnapshot].
+  private static final int LOG_PARTS = 8;
+
   /// For a tool, where only the log hears of healing steps.
   public static Bootstrap run(World world, MemberConfig config, FirstStart firstStart) throws IOException {
     return run(world, config, firstStart, new HealingLog(world.clock(), new Lifecycle() {}), ForceCheck.ALWAYS);
@@ -85,7 +88,8 @@ public record Bootstrap(
       if (origin != null) {
         return begin(world, config, snapStore, machine, origin);
       }
-      WalSnapshot start = findStart(disk, config);
+      WalReading.Start found = findStart(disk, config);
+      WalSnapshot start = found.snapshot();
       if (start.index() > machine.backend().committedIndex()) {
         LOG.atInfo()
             .addKeyValue("consistent-index", machine.backend().committedIndex())
@@ -100,6 +104,15 @@ public record Bootstrap(
         disk.rename(snapStore.databaseFile(start.index()), config.dbFile());
         machine = Database.open(world, config, healing);
       }
+      boolean isLogLarge = found.entryBytes() > config.backend().heapBytesMax() / LOG_PARTS;
+      if (isLogLarge && start.index() < machine.backend().committedIndex()) {
+        Wal.Opened log = takeOver(world, config, machine, start, machine.backend().committedIndex());
+        try {
+          start = StartSnapshot.take(machine, snapStore, start, log);
+        } finally {
+          log.wal().close();
+        }
+      }
       return restart(world, config, snapStore, machine, start, firstStart, force);
     } catch (IOException | RuntimeException e) {
       if (machine != null) {
@@ -112,7 +125,7 @@ public record Bootstrap(
     }
   }
 
-  private static WalSnapshot findStart(Disk disk, MemberConfig config) throws IOException {
+  private static WalReading.Start findStart(Disk disk, MemberConfig config) throws IOException {
     WalReading.Start start = WalReading.findStart(disk, config.walDir());
     if (start.ignored() != null) {
       LOG.atWarn()
@@ -120,7 +133,7 @@ public record Bootstrap(
           .addKeyValue("next", "check the disk. Delete the obsolete files before etcd or an older Kvorum starts here")
           .log("ignored damage in WAL files that no start needs");
     }
-    return start.snapshot();
+    return start;
   }
 
   private static boolean hasLog(MemberDirectory directory) throws IOException {
@@ -255,7 +268,7 @@ public record Bootstrap(
       World world, MemberConfig config, SnapStore snapStore, StateMachine machine, WalSnapshot start,
       FirstStart firstStart, ForceCheck force)
       throws IOException {
-    Wal.Opened log = takeOver(world, config, machine, start);
+    Wal.Opened log = takeOver(world, config, machine, start, 0);
     try {
       boolean holdsNothing = machine.backend().committedIndex() == 0 && log.hardState().isEmpty();
       if (start.index() == 0 && holdsNothing) {
@@ -268,11 +281,13 @@ public record Bootstrap(
     }
   }
 
-  private static Wal.Opened takeOver(World world, MemberConfig config, StateMachine machine, WalSnapshot start)
+  /// @param withoutDataTo the normal entries up to this index come without their data
+  private static Wal.Opened takeOver(
+      World world, MemberConfig config, StateMachine machine, WalSnapshot start, long withoutDataTo)
       throws IOException {
     DbBesideLog db =
         new DbBesideLog(config.dbFile(), machine.backend().committedIndex(), machine.membership().view());
-    try (WalOpening found = WalOpening.find(world.disk(), config.walDir(), start, config.log().wal())) {
+    try (WalOpening found = WalOpening.find(world.disk(), config.walDir(), start, withoutDataTo, config.log().wal())) {
       db.requireOneMember(config.walDir(), start, found);
       new LogToReplay(config.walDir(), found.entries(), machine.backend().committedIndex()).requireReadable();
       Wal.Opened log = found.takeOver();

@@ -44,7 +44,7 @@ public record DamageRemedy(MemberConfig config, boolean isAlone) {
 
   private static boolean isAloneInLog(Disk disk, MemberConfig config) throws IOException {
     WalSnapshot start = WalReading.findStart(disk, config.walDir()).snapshot();
-    WalReading.Contents log = WalReading.read(disk, config.walDir(), start);
+    WalReading.Contents log = WalReading.read(disk, config.walDir(), start, Long.MAX_VALUE);
     Set<Long> ids = new TreeSet<>(start.confState().voters());
     ids.addAll(start.confState().learners());
     for (Entry entry : log.entries()) {

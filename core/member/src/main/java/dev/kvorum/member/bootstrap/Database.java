@@ -60,7 +60,8 @@ final class Database {
     } catch (TooManyKeysException e) {
       throw new IOException(
           ("the keys and leases in %s need about %s of heap, and this member has %s for them; give it %d MiB of memory"
-                  + " (the container's limit, or KVORUM_MEMORY), or stop all members and run etcdutl compact for each")
+                  + " (the container's limit, or KVORUM_MEMORY), or, if most of the store is uncompacted history,"
+                  + " stop all members and run etcdutl compact for each")
               .formatted(
                   config.dbFile(), ByteSize.text(e.neededBytes()), ByteSize.text(config.backend().heapBytesMax()),
                   MemoryPlan.memoryMibFor(e.neededBytes())),
