@@ -144,11 +144,11 @@ record JoinRules(
     return request.getFreeBytes() < databaseBytes ? Obstacles.noRoom(databaseBytes, SetAside.walBytes(config)) : null;
   }
 
-  /// An entry from an operator does not count if the process at its URL asks to join under another ID. Two such
-  /// processes would wait for each other.
+  /// A learner does not count if the process at its URL asks to join under another ID, because two such processes would
+  /// wait for each other. That process has lost its data, or does not use the entry that an operator has added.
   private boolean isJoining(ClusterMember member) {
     MemberStatus status = health.statuses().get(member.id());
-    boolean isUnused = !member.isStarted() && status != null && status.getMemberId() != member.id();
+    boolean isUnused = status != null && status.getMemberId() != member.id();
     return member.isLearner() && health.kindOf(member) == LearnerKind.JOINING && !isUnused;
   }
 }

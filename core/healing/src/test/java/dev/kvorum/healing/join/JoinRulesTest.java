@@ -38,7 +38,7 @@ class JoinRulesTest {
   }
 
   private enum Learner {
-    NONE, JOINING, STALLED, PERMANENT, CALLER, DAMAGED_CALLER
+    NONE, JOINING, WITHOUT_DATA, STALLED, PERMANENT, CALLER, DAMAGED_CALLER
   }
 
   /// @param others the voters from member 2 on
@@ -124,6 +124,7 @@ class JoinRulesTest {
       statuses.put(
           id,
           running(id, List.of())
+              .setMemberId(input.learner() == Learner.WITHOUT_DATA ? 10 : id) // it asks to join under a new ID
               .setJoinsAutomatically(input.learner() != Learner.PERMANENT)
               .setIsDamaged(input.learner() == Learner.DAMAGED_CALLER)
               .build());
