@@ -31,6 +31,7 @@ public final class KubeLarge {
   /// What a member's file may exceed the size by: the history, and the pages that a snapshot holds meanwhile.
   private static final double FILE_FACTOR = 1.15;
 
+  private static final String FAILURES = "failures of requests and watches";
   private static final Duration IDLE = Duration.ofSeconds(10);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
 
@@ -99,7 +100,11 @@ public final class KubeLarge {
     load();
     maintainUnderTraffic();
     requireNone("elections", cluster.term() - firstTerm);
-    requireNone("failures of requests and watches", results.failures());
+    if (cluster.side().isOurs()) {
+      requireNone(FAILURES, results.failures());
+    } else {
+      figures.add(FAILURES, "count", (double) results.failures()); // etcd serves nothing during a defragmentation
+    }
     new KubeKills(cluster, store, options.nodes(), figures).run();
     compareMembers();
     long peakBytes = cluster.largest(Node::anonymousPeakBytes);
@@ -107,7 +112,7 @@ public final class KubeLarge {
     if (peakBytes > (long) options.memoryMegabytes() << 20) {
       objections.add("a member exceeded the memory limit");
     }
-    if (!objections.isEmpty() && cluster.side().isOurs()) { // etcd serves nothing during a defragmentation
+    if (!objections.isEmpty()) {
       throw new IOException((String.join("; ", objections) + ". " + results.firstFailure()).strip());
     }
   }
