@@ -112,6 +112,26 @@ class BootstrapTest {
     }
   }
 
+  /// A kill can lose the last commit index of the log, and a snapshot above that index does not count.
+  @Test
+  void aSnapshotAtTheStartCountsWhenTheLogsCommitIndexIsBehindTheDatabase() throws Exception {
+    wrote(directory, 10);
+    WalReading.Contents log = WalReading.read(disk, config().walDir(), WalSnapshot.EMPTY);
+    Files.delete(firstSegment());
+    try (Wal wal = Wal.create(disk, config().walDir(), log.metadata(), config().log().wal())) {
+      wal.append(new HardState(log.hardState().term(), log.hardState().vote(), 3), log.entries());
+      wal.sync();
+    }
+    MemberConfig small = config().withLog(options -> options.withLoadedBytesMax(0));
+
+    Bootstrap.run(RealWorld.create(1), small, FirstStart.founding(small)).close();
+
+    assertThat(WalReading.findStart(disk, config().walDir()).snapshot().index()).isEqualTo(log.entries().size());
+    try (LiveMember member = LiveMember.start(config())) {
+      assertThat(member.all().getCount()).isEqualTo(10);
+    }
+  }
+
   /// A second snapshot is not taken before the log has recorded the first.
   private void putUntilTheLogBeginsAtASnapshot(LiveMember member) throws Exception {
     long snapshots = 0;

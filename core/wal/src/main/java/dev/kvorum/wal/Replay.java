@@ -29,7 +29,7 @@ final class Replay {
   private final List<Entry> entries = new ArrayList<>();
   private final List<WalSnapshot> snapshots = new ArrayList<>();
   private final boolean keepEntries;
-  private final long appliedIndex;
+  private final long withoutDataTo;
   private HardState hardState = HardState.EMPTY;
   private @Nullable Bytes metadata;
   private long lastIndex;
@@ -51,18 +51,18 @@ final class Replay {
   /// Of the entries that were read since the last record of a snapshot.
   private long entryBytes;
 
-  private Replay(RecordReader reader, WalSnapshot start, boolean keepEntries, long appliedIndex) {
-    this.appliedIndex = appliedIndex;
+  private Replay(RecordReader reader, WalSnapshot start, boolean keepEntries, long withoutDataTo) {
+    this.withoutDataTo = withoutDataTo;
     this.reader = reader;
     this.start = start;
     this.keepEntries = keepEntries;
     lastIndex = start.index();
   }
 
-  /// @param appliedIndex normal entries up to this index are kept without their data
-  static Replay entriesAfter(WalSnapshot start, long appliedIndex, List<? extends ReadableFile> segments)
+  /// @param withoutDataTo normal entries up to this index are kept without their data
+  static Replay entriesAfter(WalSnapshot start, long withoutDataTo, List<? extends ReadableFile> segments)
       throws IOException {
-    return new Replay(new RecordReader(segments), start, true, appliedIndex);
+    return new Replay(new RecordReader(segments), start, true, withoutDataTo);
   }
 
   static Replay snapshotsOf(List<? extends ReadableFile> segments) throws IOException {
@@ -165,7 +165,7 @@ final class Replay {
       entries.subList((int) position, entries.size()).clear();
       strangers = Math.min(strangers, (int) position);
     }
-    boolean dropsData = entry.type() == EntryType.NORMAL && Long.compareUnsigned(entry.index(), appliedIndex) <= 0;
+    boolean dropsData = entry.type() == EntryType.NORMAL && Long.compareUnsigned(entry.index(), withoutDataTo) <= 0;
     entries.add(dropsData ? Entry.normal(entry.term(), entry.index(), Bytes.EMPTY) : entry);
     lastIndex = entry.index();
   }

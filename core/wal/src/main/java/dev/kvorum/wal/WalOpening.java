@@ -83,22 +83,22 @@ public final class WalOpening implements AutoCloseable {
     return find(disk, directory, start, 0, options);
   }
 
-  /// The same in less memory: the normal entries up to `appliedIndex` come without their data.
-  public static WalOpening find(Disk disk, Path directory, WalSnapshot start, long appliedIndex, WalOptions options)
+  /// The same in less memory: the normal entries up to `withoutDataTo` come without their data.
+  public static WalOpening find(Disk disk, Path directory, WalSnapshot start, long withoutDataTo, WalOptions options)
       throws IOException {
     List<SegmentName> all = SegmentName.list(disk, directory);
-    return SegmentName.read(all, start.index(), names -> find(disk, directory, start, appliedIndex, options, names));
+    return SegmentName.read(all, start.index(), names -> find(disk, directory, start, withoutDataTo, options, names));
   }
 
   private static WalOpening find(
-      Disk disk, Path directory, WalSnapshot start, long appliedIndex, WalOptions options, List<SegmentName> names)
+      Disk disk, Path directory, WalSnapshot start, long withoutDataTo, WalOptions options, List<SegmentName> names)
       throws IOException {
     ArrayDeque<Segment> segments = new ArrayDeque<>();
     try {
       for (SegmentName name : names) {
         segments.add(Segment.open(disk, directory, name));
       }
-      return new WalOpening(disk, directory, start, appliedIndex, options, segments);
+      return new WalOpening(disk, directory, start, withoutDataTo, options, segments);
     } catch (Throwable e) {
       closeAll(segments.stream().map(Segment::file).toList());
       throw e;
@@ -106,13 +106,14 @@ public final class WalOpening implements AutoCloseable {
   }
 
   private WalOpening(
-      Disk disk, Path directory, WalSnapshot start, long appliedIndex, WalOptions options, ArrayDeque<Segment> segments)
+      Disk disk, Path directory, WalSnapshot start, long withoutDataTo, WalOptions options,
+      ArrayDeque<Segment> segments)
       throws IOException {
     this.disk = disk;
     this.directory = directory;
     this.options = options;
     this.segments = segments;
-    replay = Replay.entriesAfter(start, appliedIndex, segments.stream().map(Segment::file).toList());
+    replay = Replay.entriesAfter(start, withoutDataTo, segments.stream().map(Segment::file).toList());
     outcome = replay.run();
     replay.requireStart();
     metadata = replay.metadata();

@@ -31,17 +31,17 @@ public final class WalReading {
     return read(disk, directory, start, 0);
   }
 
-  /// The same in less memory: the normal entries up to `appliedIndex` come without their data.
-  public static Contents read(Disk disk, Path directory, WalSnapshot start, long appliedIndex) throws IOException {
+  /// The same in less memory: the normal entries up to `withoutDataTo` come without their data.
+  public static Contents read(Disk disk, Path directory, WalSnapshot start, long withoutDataTo) throws IOException {
     List<SegmentName> all = SegmentName.list(disk, directory);
-    return SegmentName.read(all, start.index(), segments -> read(disk, directory, start, appliedIndex, segments));
+    return SegmentName.read(all, start.index(), segments -> read(disk, directory, start, withoutDataTo, segments));
   }
 
   private static Contents read(
-      Disk disk, Path directory, WalSnapshot start, long appliedIndex, List<SegmentName> segments) throws IOException {
+      Disk disk, Path directory, WalSnapshot start, long withoutDataTo, List<SegmentName> segments) throws IOException {
     List<DiskFile> files = openAll(disk, directory, segments);
     try {
-      Replay replay = Replay.entriesAfter(start, appliedIndex, files);
+      Replay replay = Replay.entriesAfter(start, withoutDataTo, files);
       boolean torn = replay.run() == RecordReader.Outcome.TORN;
       replay.requireStart();
       return new Contents(replay.metadata(), replay.hardState(), List.copyOf(replay.entries()), torn);

@@ -29,15 +29,14 @@ record Survivor(long id, MembershipView members, long revision) {
       throw new IOException("there is no log in " + member.walDir());
     }
     WalSnapshot start = WalReading.findStart(disk, member.walDir()).snapshot();
-    WalReading.Contents log = WalReading.read(disk, member.walDir(), start);
     try (StateMachine machine = open(disk, member.dbFile())) {
       if (machine.backend().committedIndex() >= start.index()) {
-        return after(log, machine);
+        return after(disk, member, start, machine);
       }
     }
     // a crash came before the database that a leader had sent took its place
     try (StateMachine machine = open(disk, new SnapStore(disk, member.snapDir()).databaseFile(start.index()))) {
-      return after(log, machine);
+      return after(disk, member, start, machine);
     }
   }
 
@@ -47,7 +46,9 @@ record Survivor(long id, MembershipView members, long revision) {
     return StateMachine.open(disk, db, options, ForkJoinPool.commonPool());
   }
 
-  private static Survivor after(WalReading.Contents log, StateMachine machine) throws IOException {
+  private static Survivor after(Disk disk, MemberConfig member, WalSnapshot start, StateMachine machine)
+      throws IOException {
+    WalReading.Contents log = WalReading.read(disk, member.walDir(), start, machine.backend().committedIndex());
     DryRun.play(machine, log.entries());
     return new Survivor(
         log.metadata().nodeId(), machine.membership().view(), machine.keys().currentRevision());

@@ -3,6 +3,7 @@ package dev.kvorum.member.apply;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.raft.ConfChange;
 import dev.kvorum.raft.ConfState;
+import dev.kvorum.raft.Snapshot;
 import dev.kvorum.state.membership.MembershipChange;
 import dev.kvorum.state.membership.MembershipView;
 import dev.kvorum.state.schema.Version;
@@ -35,6 +36,11 @@ public final class Memberships {
       (member.isLearner() ? learners : voters).add(member.id());
     }
     return ConfState.of(voters, learners);
+  }
+
+  /// A Raft snapshot at the entry that has `index` and `term`.
+  public static Snapshot snapshot(MembershipView view, long index, long term) {
+    return new Snapshot(v2Document(view, index), confState(view), index, term);
   }
 
   public static Bytes v2Document(MembershipView view, long index) {

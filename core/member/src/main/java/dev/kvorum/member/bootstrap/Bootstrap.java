@@ -60,9 +60,6 @@ public record Bootstrap(
   private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
   private static final Logger RAFT_LOG = LoggerFactory.getLogger("raft");
 
-  /// A log that needs more than this part of the memory for loading is shortened by a [StartSnapshot].
-  private static final int LOG_PARTS = 8;
-
   /// For a tool, where only the log hears of healing steps.
   public static Bootstrap run(World world, MemberConfig config, FirstStart firstStart) throws IOException {
     return run(world, config, firstStart, new HealingLog(world.clock(), new Lifecycle() {}), ForceCheck.ALWAYS);
@@ -104,14 +101,8 @@ public record Bootstrap(
         disk.rename(snapStore.databaseFile(start.index()), config.dbFile());
         machine = Database.open(world, config, healing);
       }
-      boolean isLogLarge = found.entryBytes() > config.backend().heapBytesMax() / LOG_PARTS;
-      if (isLogLarge && start.index() < machine.backend().committedIndex()) {
-        Wal.Opened log = takeOver(world, config, machine, start, machine.backend().committedIndex());
-        try {
-          start = StartSnapshot.take(machine, snapStore, start, log);
-        } finally {
-          log.wal().close();
-        }
+      if (StartSnapshot.isDue(config, machine, found)) {
+        start = StartSnapshot.take(machine, snapStore, start, new LogTakeover(disk, config, machine, start));
       }
       return restart(world, config, snapStore, machine, start, firstStart, force);
     } catch (IOException | RuntimeException e) {
@@ -268,7 +259,7 @@ public record Bootstrap(
       World world, MemberConfig config, SnapStore snapStore, StateMachine machine, WalSnapshot start,
       FirstStart firstStart, ForceCheck force)
       throws IOException {
-    Wal.Opened log = takeOver(world, config, machine, start, 0);
+    Wal.Opened log = new LogTakeover(world.disk(), config, machine, start).withAllData();
     try {
       boolean holdsNothing = machine.backend().committedIndex() == 0 && log.hardState().isEmpty();
       if (start.index() == 0 && holdsNothing) {
@@ -278,26 +269,6 @@ public record Bootstrap(
     } catch (IOException | RuntimeException e) {
       log.wal().close();
       throw e;
-    }
-  }
-
-  /// @param withoutDataTo the normal entries up to this index come without their data
-  private static Wal.Opened takeOver(
-      World world, MemberConfig config, StateMachine machine, WalSnapshot start, long withoutDataTo)
-      throws IOException {
-    DbBesideLog db =
-        new DbBesideLog(config.dbFile(), machine.backend().committedIndex(), machine.membership().view());
-    try (WalOpening found = WalOpening.find(world.disk(), config.walDir(), start, withoutDataTo, config.log().wal())) {
-      db.requireOneMember(config.walDir(), start, found);
-      new LogToReplay(config.walDir(), found.entries(), machine.backend().committedIndex()).requireReadable();
-      Wal.Opened log = found.takeOver();
-      if (log.brokenCopy() != null) {
-        LOG.atInfo()
-            .addKeyValue("path", log.brokenCopy().toString())
-            .addKeyValue("offset", found.endOffset())
-            .log(found.isTorn() ? "repaired WAL" : "cut off what lay behind the end of the WAL, keeping a copy");
-      }
-      return log;
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.kvorum.member.storage;
 
-import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Clock;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.apply.Memberships;
@@ -10,7 +9,6 @@ import dev.kvorum.member.consensus.SnapshotWriting;
 import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.MemoryPlan.Part;
-import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Snapshot;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.membership.MemberIds;
@@ -116,16 +114,15 @@ public final class SnapshotJob {
         .log("triggering snapshot");
     forced = false;
     replayedBytes = 0;
-    ConfState confState = Memberships.confState(machine.membership().view());
-    Bytes document = Memberships.v2Document(machine.membership().view(), index);
-    Snapshot snapshot = new Snapshot(document, confState, index, applyLoop.appliedTerm());
+    Snapshot snapshot = Memberships.snapshot(machine.membership().view(), index, applyLoop.appliedTerm());
     commits.commit();
     backendLoop.onDisk(
         "save a raft snapshot",
         () -> {
           new SnapshotWriting(clock, meters).save(snapStore, snapshot);
           logLoop.saveSnapshot(
-              new WalSnapshot(index, snapshot.term(), confState), () -> applyLoop.loop().execute(() -> saved(index)));
+              new WalSnapshot(index, snapshot.term(), snapshot.confState()),
+              () -> applyLoop.loop().execute(() -> saved(index)));
         });
   }
 

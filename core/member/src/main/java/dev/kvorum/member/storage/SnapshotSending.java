@@ -73,8 +73,8 @@ public final class SnapshotSending implements RaftLoop.SnapshotSender {
           long applied = machine.applier().appliedIndex();
           Snapshot snapshot =
               applied > index
-                  ? snapshot(members, applied, machine.backend().batch().term())
-                  : snapshot(members, index, term);
+                  ? Memberships.snapshot(members, applied, machine.backend().batch().term())
+                  : Memberships.snapshot(members, index, term);
           commits.commit();
           var message = new Message.InstallSnapshot(asked.to(), asked.from(), asked.term(), snapshot);
           backendLoop.openSnapshot(database -> handOver(message, database, outgoing));
@@ -111,10 +111,6 @@ public final class SnapshotSending implements RaftLoop.SnapshotSender {
         .log("sending merged snapshot");
     SnapshotTransfer transfer = links.sendSnapshot(message, database);
     applyLoop.loop().execute(() -> outgoing.begun(transfer, sizeBytes));
-  }
-
-  private static Snapshot snapshot(MembershipView members, long index, long term) {
-    return new Snapshot(Memberships.v2Document(members, index), Memberships.confState(members), index, term);
   }
 
   /// The snapshot for `receiver` has arrived, or failed. Any thread.

@@ -30,7 +30,8 @@ final class MemberConfigs {
             log ->
                 log.withWal(scenario.sizes().walOptions())
                     .withSnapshotEntries(scenario.snapshotCount())
-                    .withCatchupEntries(scenario.snapshotCatchupEntries()))
+                    .withCatchupEntries(scenario.snapshotCatchupEntries())
+                    .withLoadedBytesMax(scenario.sizes().loadedLogBytesMax()))
         .withBackend(
             backend ->
                 backend.withQuotaBytes(scenario.extras().quotaBytes())

@@ -71,6 +71,11 @@ public record Scenario(
           : new IndexFileOptions(batches.prunedEntries(), 250_000_000L * batches.indexLeaves(), 64, readBytesMax);
     }
 
+    /// With small WAL segments, a start takes a snapshot when the log has a quarter of a segment to load.
+    long loadedLogBytesMax() {
+      return walOptions.equals(LOG) ? Long.MAX_VALUE : walOptions.segmentBytes() / 4;
+    }
+
     private static Sizes draw(SplittableRandom random, boolean small) {
       RaftConfig.Limits limits =
           new RaftConfig.Limits(
