@@ -214,6 +214,8 @@ final class MillionRound {
       figures.add("file before defragmentation", "MB", server.fileMegabytes());
       during(puts, "defragmentation", idle, server::defragment);
       figures.add("file after defragmentation", "MB", server.fileMegabytes());
+      // Kvorum frees the old file in the background, and that can delay the syncs of the WAL.
+      during(puts, "the second after it", idle, () -> Thread.sleep(1_000));
       during(puts, "snapshot save", idle, this::saveSnapshot);
       during(puts, "nothing, again", idle, () -> Thread.sleep(options.seconds() * 1_000L));
     }
