@@ -45,6 +45,10 @@ public interface DiskFile extends ReadableFile, AutoCloseable {
   /// fdatasync: bytes and length are durable when it returns. A failure is final: never retry, stop the member.
   void sync() throws IOException;
 
+  /// Has the device begin to write what has changed, so that the next [#sync] is shorter. It promises nothing, and
+  /// leaves failures to that sync.
+  default void prepareSync() throws IOException {}
+
   /// A read-only shared view of the first `length` bytes, which may reach past the end; bytes written later show
   /// through. Reading past the file's end is an error, as it is with mmap.
   Mapping map(long length) throws IOException;

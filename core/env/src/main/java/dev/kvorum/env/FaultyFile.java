@@ -80,6 +80,11 @@ final class FaultyFile implements DiskFile {
   }
 
   @Override
+  public void prepareSync() throws IOException {
+    file.prepareSync();
+  }
+
+  @Override
   public void markDeleted() {
     file.markDeleted();
   }

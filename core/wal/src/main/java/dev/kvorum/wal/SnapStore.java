@@ -30,7 +30,10 @@ public final class SnapStore {
 
   /// Gigabytes that are synced at once keep every log on that disk waiting for seconds, and a leader who waits so long
   /// resigns.
-  static final int UNSYNCED_BYTES_MAX = 4 << 20;
+  static final int UNSYNCED_BYTES_MAX = 16 << 20;
+
+  /// The device writes a received database in parts of this size, while the next parts arrive.
+  private static final int PREPARED_BYTES = 1 << 20;
 
   private final Disk disk;
   private final Path directory;
@@ -131,6 +134,8 @@ public final class SnapStore {
       if (size - synced >= UNSYNCED_BYTES_MAX) {
         file.sync();
         synced = size;
+      } else if (size / PREPARED_BYTES > (size - length) / PREPARED_BYTES) {
+        file.prepareSync();
       }
     }
 

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 /// Reads and writes by [FileChannel]; locks and maps by a descriptor of its own, opened when first needed.
 final class LinuxFile implements DiskFile {
   private static final int NO_DESCRIPTOR = -1;
+  private static final int SYNC_FILE_RANGE_WRITE = 2;
   private static final int ZEROS_BYTES = 1 << 20;
   private static final ByteBuffer ZERO_PAGE = ByteBuffer.allocateDirect(4096).asReadOnlyBuffer();
   private static final long BACKGROUND_CLOSE_BYTES_MIN = 64 << 20;
@@ -94,6 +95,11 @@ final class LinuxFile implements DiskFile {
   @Override
   public void sync() throws IOException {
     channel.force(false);
+  }
+
+  @Override
+  public void prepareSync() throws IOException {
+    Posix.call("sync_file_range", descriptor(), 0, 0, SYNC_FILE_RANGE_WRITE);
   }
 
   @Override
