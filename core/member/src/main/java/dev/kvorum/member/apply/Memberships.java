@@ -43,7 +43,7 @@ public final class Memberships {
     return new Snapshot(v2Document(view, index), confState(view), index, term);
   }
 
-  public static Bytes v2Document(MembershipView view, long index) {
+  private static Bytes v2Document(MembershipView view, long index) {
     List<V2MembershipJson.V2Member> members = new ArrayList<>();
     for (var member : view.members()) {
       List<String> published = member.clientUrls().isEmpty() ? null : member.clientUrls();

@@ -2,7 +2,6 @@ package dev.kvorum.member.bootstrap;
 
 import dev.kvorum.env.Disk;
 import dev.kvorum.member.apply.Memberships;
-import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.Founding;
 import dev.kvorum.raft.HardState;
@@ -43,14 +42,13 @@ public record FoundingLog(Origin.Founder founder) {
   /// @param snapDir must exist
   public void write(Disk disk, Path walDir, Path snapDir) throws IOException {
     MembershipView members = new MembershipView(founder.members(), List.of(), null, DowngradeInfo.NONE);
-    ConfState confState = Memberships.confState(members);
+    Snapshot snapshot = Memberships.snapshot(members, index(), term());
     WalMetadata identity = new WalMetadata(founder.memberId(), founder.clusterId());
     try (Wal wal = Wal.create(disk, walDir, identity, WalOptions.DEFAULT)) {
       List<Entry> entries = Founding.entries(founder.peers());
       wal.append(new HardState(term(), founder.members().getFirst().id(), index()), entries);
-      new SnapStore(disk, snapDir)
-          .save(new Snapshot(Memberships.v2Document(members, index()), confState, index(), term()));
-      wal.saveSnapshot(new WalSnapshot(index(), term(), confState));
+      new SnapStore(disk, snapDir).save(snapshot);
+      wal.saveSnapshot(WalSnapshot.of(snapshot));
     }
   }
 }

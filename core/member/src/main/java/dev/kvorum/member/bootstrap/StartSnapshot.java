@@ -56,7 +56,7 @@ final class StartSnapshot {
       log.wal().append(new HardState(state.term(), state.vote(), index), List.of());
     }
     snapStore.save(snapshot);
-    WalSnapshot taken = new WalSnapshot(index, term, snapshot.confState());
+    WalSnapshot taken = WalSnapshot.of(snapshot);
     log.wal().saveSnapshot(taken);
     return taken;
   }

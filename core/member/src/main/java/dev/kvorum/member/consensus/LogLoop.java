@@ -137,7 +137,7 @@ public final class LogLoop {
     world.failpoints().reachDisk(Failpoint.RAFT_BEFORE_SAVE_SNAP);
     new SnapshotWriting(world.clock(), meters).save(snapStore, snapshot);
     world.failpoints().reachDisk(Failpoint.RAFT_BEFORE_WAL_SAVE_SNAPSHOT);
-    timed(() -> wal.saveSnapshot(new WalSnapshot(snapshot.index(), snapshot.term(), snapshot.confState())));
+    timed(() -> wal.saveSnapshot(WalSnapshot.of(snapshot)));
     world.failpoints().reachDisk(Failpoint.RAFT_AFTER_SAVE_SNAP);
     markedIndex = snapshot.index();
   }

@@ -120,9 +120,7 @@ public final class SnapshotJob {
         "save a raft snapshot",
         () -> {
           new SnapshotWriting(clock, meters).save(snapStore, snapshot);
-          logLoop.saveSnapshot(
-              new WalSnapshot(index, snapshot.term(), snapshot.confState()),
-              () -> applyLoop.loop().execute(() -> saved(index)));
+          logLoop.saveSnapshot(WalSnapshot.of(snapshot), () -> applyLoop.loop().execute(() -> saved(index)));
         });
   }
 
