@@ -9,7 +9,8 @@ const major = (version) => version?.split('.')[0];
 if (webJars.length === 0) {
   throw new Error(`${process.argv[2]} has no WebJars`);
 }
-for (const [, name, version] of webJars) {
+for (const [, artifact, version] of webJars) {
+  const name = artifact.replace(/^(.+)__/, '@$1/');
   // Separate type packages are not released for every version of their library.
   if (packages[name] !== version && major(packages[`@types/${name}`]) !== major(version)) {
     console.error(`checks/console/package.json lacks the types of ${name} ${version}`);

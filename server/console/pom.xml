@@ -11,14 +11,96 @@
   </parent>
   <artifactId>console</artifactId>
   <description>The files of the web console and of its libraries. The module server serves them under /ui/.</description>
-  <properties>
-    <webjar.directory>^META-INF/resources/webjars/([^/]+)/[^/]+/</webjar.directory>
-  </properties>
 
   <dependencies>
     <dependency>
       <groupId>io.kubernetes</groupId>
       <artifactId>client-java-proto</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>codemirror__commands</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>codemirror__language</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>codemirror__legacy-modes</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>codemirror__state</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>codemirror__view</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>confbox</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>crelt</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>d3-hierarchy</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>diff</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>js-yaml</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>lezer__common</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>lezer__highlight</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>marijn__find-cluster-break</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>preact</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>style-mod</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>uplot</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>w3c-keyname</artifactId>
       <scope>provided</scope>
     </dependency>
   </dependencies>
@@ -40,66 +122,38 @@
           <execution>
             <phase>generate-resources</phase>
             <goals>
-              <goal>unpack</goal>
+              <goal>unpack-dependencies</goal>
             </goals>
             <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.webjars.npm</groupId>
-                  <artifactId>d3-hierarchy</artifactId>
-                  <includes>**/d3-hierarchy/*/LICENSE,**/src/**/*.js</includes>
-                  <fileMappers>
-                    <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                      <pattern>${webjar.directory}</pattern>
-                      <replacement>$1/</replacement>
-                    </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                  </fileMappers>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.webjars.npm</groupId>
-                  <artifactId>diff</artifactId>
-                  <includes>**/diff/*/LICENSE,**/lib/index.mjs</includes>
-                  <fileMappers>
-                    <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                      <pattern>${webjar.directory}</pattern>
-                      <replacement>$1/</replacement>
-                    </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                  </fileMappers>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.webjars.npm</groupId>
-                  <artifactId>js-yaml</artifactId>
-                  <includes>**/js-yaml/*/LICENSE,**/dist/js-yaml.mjs</includes>
-                  <fileMappers>
-                    <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                      <pattern>${webjar.directory}</pattern>
-                      <replacement>$1/</replacement>
-                    </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                  </fileMappers>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.webjars.npm</groupId>
-                  <artifactId>preact</artifactId>
-                  <includes>**/preact/*/LICENSE,**/dist/preact.module.js,**/dist/hooks.module.js</includes>
-                  <fileMappers>
-                    <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                      <pattern>${webjar.directory}</pattern>
-                      <replacement>$1/</replacement>
-                    </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                  </fileMappers>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.webjars.npm</groupId>
-                  <artifactId>uplot</artifactId>
-                  <includes>**/uplot/*/LICENSE,**/dist/uPlot.esm.js,**/dist/uPlot.min.css</includes>
-                  <fileMappers>
-                    <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                      <pattern>${webjar.directory}</pattern>
-                      <replacement>$1/</replacement>
-                    </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                  </fileMappers>
-                </artifactItem>
-              </artifactItems>
+              <includeGroupIds>org.webjars.npm</includeGroupIds>
+              <includes>
+                META-INF/resources/webjars/*/*/LICENSE,
+                **/codemirror__*/*/dist/index.js,
+                **/codemirror__legacy-modes/*/mode/javascript.js,
+                **/codemirror__legacy-modes/*/mode/properties.js,
+                **/codemirror__legacy-modes/*/mode/toml.js,
+                **/codemirror__legacy-modes/*/mode/yaml.js,
+                **/confbox/*/dist/toml.mjs,
+                **/confbox/*/dist/shared/confbox.DA7CpUDY.mjs,
+                **/crelt/*/index.js,
+                **/d3-hierarchy/*/src/**/*.js,
+                **/diff/*/lib/index.mjs,
+                **/js-yaml/*/dist/js-yaml.mjs,
+                **/lezer__*/*/dist/index.js,
+                **/marijn__find-cluster-break/*/src/index.js,
+                **/preact/*/dist/preact.module.js,
+                **/preact/*/hooks/dist/hooks.module.js,
+                **/style-mod/*/src/style-mod.js,
+                **/uplot/*/dist/uPlot.esm.js,
+                **/uplot/*/dist/uPlot.min.css,
+                **/w3c-keyname/*/index.js
+              </includes>
+              <fileMappers>
+                <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                  <pattern>^META-INF/resources/webjars/([^/]+)/[^/]+/</pattern>
+                  <replacement>$1/</replacement>
+                </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+              </fileMappers>
               <outputDirectory>${project.build.outputDirectory}/dev/kvorum/console/lib</outputDirectory>
               <overWriteReleases>true</overWriteReleases>
             </configuration>

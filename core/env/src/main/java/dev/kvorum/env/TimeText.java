@@ -15,11 +15,12 @@ import java.util.Objects;
 import java.util.function.IntUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Reads a point in time: RFC 3339, also with spaces, without seconds or with a named zone; the output of `date -u`
 /// and of `date -R`; and `@` with Unix seconds.
 ///
-/// The zone is required, because the machines of one cluster can have different local zones.
+/// The zone is required by default, because the machines of one cluster can have different local zones.
 public final class TimeText {
   private static final Pattern NUMERIC =
       Pattern.compile("(\\d{4})-?(\\d\\d)-?(\\d\\d)(?:[Tt_]| +)(\\d\\d?):?(\\d\\d)(?::?(\\d\\d)(?:[.,](\\d+))?)?(.*)");
@@ -31,6 +32,11 @@ public final class TimeText {
   /// @return milliseconds since 1970
   /// @throws ParseException with the cause
   public static long parse(String typed) throws ParseException {
+    return parse(typed, null);
+  }
+
+  /// @param defaultZone for a date and time without a zone; null to refuse them
+  public static long parse(String typed, @Nullable ZoneId defaultZone) throws ParseException {
     String text = TypedText.trim(typed);
     if (text.matches("@\\d{1,11}(\\.\\d+)?")) {
       return new BigDecimal(text.substring(1)).movePointRight(3).longValue();
@@ -41,7 +47,8 @@ public final class TimeText {
     try {
       Matcher numeric = NUMERIC.matcher(text);
       if (numeric.matches()) {
-        return inZone(localTime(numeric), numeric.group(8).strip());
+        String zone = numeric.group(8).strip();
+        return inZone(localTime(numeric), zone.isEmpty() && defaultZone != null ? defaultZone : zoneOf(zone));
       }
       Matcher date = DATE_COMMAND.matcher(text);
       if (date.matches()) {
@@ -49,7 +56,7 @@ public final class TimeText {
         String zone = date.group(5);
         DateTimeFormatter format =
             DateTimeFormatter.ofPattern(pattern, Locale.US).withResolverStyle(ResolverStyle.STRICT);
-        return inZone(LocalDateTime.parse(date.replaceFirst("$6 $1 $2 $3$4"), format), zone);
+        return inZone(LocalDateTime.parse(date.replaceFirst("$6 $1 $2 $3$4"), format), zoneOf(zone));
       }
       if (text.matches("\\w{3}, .*")) {
         DateTimeFormatter format = DateTimeFormatter.RFC_1123_DATE_TIME.withResolverStyle(ResolverStyle.STRICT);
@@ -70,8 +77,8 @@ public final class TimeText {
         number.applyAsInt(6), nanos);
   }
 
-  private static long inZone(LocalDateTime time, String zone) throws ParseException {
-    List<ZoneOffset> offsets = zoneOf(zone).getRules().getValidOffsets(time);
+  private static long inZone(LocalDateTime time, ZoneId zone) throws ParseException {
+    List<ZoneOffset> offsets = zone.getRules().getValidOffsets(time);
     if (offsets.size() != 1) {
       throw new ParseException(
           "the clocks of " + zone + (offsets.isEmpty() ? " skip that time" : " show that time twice"), 0);

@@ -60,14 +60,17 @@ import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.inspectpb.AccessRequest;
 import dev.kvorum.api.inspectpb.ActivityGrpc;
 import dev.kvorum.api.inspectpb.BackupsRequest;
+import dev.kvorum.api.inspectpb.ChangesRequest;
 import dev.kvorum.api.inspectpb.CoordinationGrpc;
 import dev.kvorum.api.inspectpb.DiagnosisGrpc;
+import dev.kvorum.api.inspectpb.DifferencesRequest;
 import dev.kvorum.api.inspectpb.KeyspaceGrpc;
 import dev.kvorum.api.inspectpb.LeasesRequest;
 import dev.kvorum.api.inspectpb.LocksRequest;
 import dev.kvorum.api.inspectpb.ReportRequest;
 import dev.kvorum.api.inspectpb.SearchRequest;
 import dev.kvorum.api.inspectpb.TimelineRequest;
+import dev.kvorum.api.inspectpb.TimesRequest;
 import dev.kvorum.api.inspectpb.TopRequest;
 import dev.kvorum.api.inspectpb.UsageRequest;
 import dev.kvorum.api.inspectpb.VersionsRequest;
@@ -221,6 +224,11 @@ class AccessTest {
         new Row("inspectpb.Keyspace/Usage", Rule.SIGNED_IN, UsageRequest.getDefaultInstance()),
         new Row("inspectpb.Keyspace/Search", Rule.SIGNED_IN, SearchRequest.newBuilder().setPattern(KEY).build()),
         new Row("inspectpb.Keyspace/Versions", Rule.READER, VersionsRequest.newBuilder().setKey(KEY).build()),
+        new Row("inspectpb.Keyspace/Changes", Rule.SIGNED_IN, ChangesRequest.getDefaultInstance()),
+        new Row(
+            "inspectpb.Keyspace/Differences", Rule.SIGNED_IN,
+            DifferencesRequest.newBuilder().setFromRevision(1).build()),
+        new Row("inspectpb.Keyspace/Times", Rule.SIGNED_IN, TimesRequest.getDefaultInstance()),
         new Row("inspectpb.Keyspace/Access", Rule.EVERYBODY, AccessRequest.getDefaultInstance()),
         new Row("inspectpb.Activity/Top", Rule.ROOT, TopRequest.getDefaultInstance()),
         new Row("inspectpb.Coordination/Watchers", Rule.ROOT, WatchersRequest.getDefaultInstance()),

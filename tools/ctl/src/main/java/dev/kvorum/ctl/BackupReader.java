@@ -92,7 +92,8 @@ final class BackupReader implements AutoCloseable {
       return new HistoryEntry.Gap(record.firstRevision(), record.lastRevision(), NativeText.decode(record.content()));
     }
     KeyValue keyValue = KeyValues.decode(new Message(record.content()));
-    return new HistoryEntry.Change(record.kind() == BackupRecord.Kind.DELETE, keyValue, record.timeMillis());
+    ChangeTime time = record.timeMillis() == 0 ? null : new ChangeTime(record.timeMillis(), record.timeMillis());
+    return new HistoryEntry.Change(record.kind() == BackupRecord.Kind.DELETE, keyValue, time);
   }
 
   private synchronized Child start(String subject, String history, long from, long to) throws IOException {

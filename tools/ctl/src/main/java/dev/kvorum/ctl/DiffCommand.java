@@ -11,14 +11,18 @@ final class DiffCommand {
   private DiffCommand() {}
 
   static void run(Invocation call) throws ToolException, IOException, InterruptedException {
-    long from = UndoCommands.revision(call, "from");
-    long to = UndoCommands.revision(call, "to");
-    KeyHistory.open(call, to == 0, (history, display) -> show(history, from, to, display));
+    HistoryPoint from = HistoryPoint.required(call, "from");
+    HistoryPoint to = HistoryPoint.of(call, "to");
+    KeyHistory.open(
+        call,
+        KeyHistory.range(call),
+        to == null,
+        (history, display) ->
+            show(history, history.revisionAt(from), to == null ? 0 : history.revisionAt(to), display));
   }
 
   private static void show(KeyHistory history, long from, long to, UndoDisplay display)
       throws ToolException, IOException, InterruptedException {
-    history.requireReached(Math.max(from, to));
     KeyCursor left = history.keysAt(from);
     KeyCursor right = to == 0 ? history.currentKeys() : history.keysAt(to);
     for (Bytes key = KeyCursor.lowestKey(left, right); key != null; key = KeyCursor.lowestKey(left, right)) {

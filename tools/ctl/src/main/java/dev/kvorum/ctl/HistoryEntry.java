@@ -1,12 +1,13 @@
 package dev.kvorum.ctl;
 
 import dev.kvorum.client.KeyValue;
+import org.jspecify.annotations.Nullable;
 
 /// One item in the history of a key range.
 sealed interface HistoryEntry {
   /// @param keyValue of a deletion, only the key and the revision
-  /// @param timeMillis 0 if it is unknown
-  record Change(boolean isDeletion, KeyValue keyValue, long timeMillis) implements HistoryEntry {
+  /// @param time null if it is unknown
+  record Change(boolean isDeletion, KeyValue keyValue, @Nullable ChangeTime time) implements HistoryEntry {
     long revision() {
       return keyValue.modRevision();
     }

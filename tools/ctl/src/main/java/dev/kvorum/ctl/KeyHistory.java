@@ -15,6 +15,7 @@ import dev.kvorum.client.RequestException;
 import dev.kvorum.env.NativeText;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -27,11 +28,15 @@ final class KeyHistory {
   /// An empty cluster has revision 1.
   private static final long FIRST_CHANGE = 2;
 
+  /// The present time of this machine can be a little ahead of the member's.
+  private static final long CLOCK_TOLERANCE_MILLIS = 2_000;
+
   private final Invocation call;
   private final Session session;
   private final Etcd etcd;
   private final KeyRange range;
   private final @Nullable BackupReader reader;
+  private final ServerTimes times;
   private @Nullable BackupHistory backup;
   private boolean isOfAnotherCluster;
   private long lastRevision;
@@ -47,12 +52,12 @@ final class KeyHistory {
     this.etcd = etcd;
     this.range = range;
     this.reader = reader;
+    this.times = new ServerTimes(session);
   }
 
   /// @param needsServer false if a backup alone is enough for the action
-  static void open(Invocation call, boolean needsServer, Action action)
+  static void open(Invocation call, KeyRange range, boolean needsServer, Action action)
       throws ToolException, IOException, InterruptedException {
-    KeyRange range = range(call);
     boolean hasBackup = !call.text("backup-url").isEmpty();
     if (!hasBackup && !(call.text("backup-key-file").isEmpty() && call.text("backup-history").isEmpty())) {
       throw new ArgumentsException("--backup-key-file and --backup-history need --backup-url");
@@ -70,8 +75,12 @@ final class KeyHistory {
   }
 
   static KeyRange range(Invocation call) throws ToolException {
+    return range(call, call.truth("prefix"));
+  }
+
+  static KeyRange range(Invocation call, boolean isPrefix) throws ToolException {
     Bytes key = Bytes.of(NativeText.encode(call.words().getFirst()));
-    if (call.truth("prefix")) {
+    if (isPrefix) {
       return key.isEmpty() ? KeyRange.all() : KeyRange.prefix(key);
     }
     if (key.isEmpty()) {
@@ -107,6 +116,7 @@ final class KeyHistory {
     }
     if (lastRevision == 0 || isOfAnotherCluster) {
       lastRevision = chosen.lastRevision();
+      times.disable();
     }
   }
 
@@ -170,11 +180,46 @@ final class KeyHistory {
     return lastRevision;
   }
 
-  void requireReached(long revision) throws ToolException {
+  /// A revision at which the range was as it was at `point`.
+  long revisionAt(HistoryPoint point) throws ToolException, IOException, InterruptedException {
+    return switch (point) {
+      case HistoryPoint.Revision(long revision) -> reached(revision);
+      case HistoryPoint.Time time -> {
+        long millis = millisOf(time);
+        yield TimeSearch.run(this, time.flag(), millis, boundsAt(millis));
+      }
+    };
+  }
+
+  /// Unlike [#revisionAt], it accepts a time whose revision is not known exactly.
+  ServerTimes.Bounds boundsAt(long millis) throws ToolException, IOException, InterruptedException {
+    ServerTimes.Bounds bounds = times.revisionAt(millis);
+    if (bounds == null && reader == null) {
+      throw new ToolException(
+          ExitStatus.BAD_FEATURE,
+          "the server has no times, because it is etcd or an older Kvorum; give a revision, or add --backup-url");
+    }
+    return bounds == null
+        ? new ServerTimes.Bounds(FIRST_CHANGE - 1, lastRevision)
+        : new ServerTimes.Bounds(Math.min(bounds.lowest(), lastRevision), Math.min(bounds.highest(), lastRevision));
+  }
+
+  long millisOf(HistoryPoint.Time time) throws ToolException, IOException, InterruptedException {
+    long nowMillis = times.nowMillis();
+    long millis = time.millis(nowMillis, ZoneId.systemDefault());
+    if (millis > nowMillis + CLOCK_TOLERANCE_MILLIS) {
+      String now = ChangeTime.text(nowMillis, ZoneId.systemDefault());
+      throw new ToolException(ExitStatus.ERROR, "--" + time.flag() + " is in the future; the time is " + now);
+    }
+    return millis;
+  }
+
+  long reached(long revision) throws ToolException {
     if (revision > lastRevision) {
       throw new ToolException(
           ExitStatus.ERROR, "revision " + revision + " is a future revision; the newest is " + lastRevision);
     }
+    return revision;
   }
 
   KeyCursor currentKeys() throws ToolException, IOException, InterruptedException {
@@ -201,6 +246,6 @@ final class KeyHistory {
         warn("the revisions from " + next + " on are the server's; after a restore, they do not continue this backup");
       }
     }
-    new ServerChanges(session, etcd, range, visitor).read(next, to);
+    new ServerChanges(session, etcd, range, times, visitor).read(next, to);
   }
 }

@@ -13,7 +13,8 @@ final class RevertCommand {
 
   static void run(Invocation call) throws ToolException, IOException, InterruptedException {
     RevertOptions options = RevertOptions.of(call);
-    KeyHistory.open(call, true, (history, display) -> revert(call, options, history, display));
+    KeyHistory.open(
+        call, KeyHistory.range(call), true, (history, display) -> revert(call, options, history, display));
   }
 
   private static void revert(Invocation call, RevertOptions options, KeyHistory history, UndoDisplay display)

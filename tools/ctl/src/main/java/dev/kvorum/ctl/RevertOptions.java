@@ -12,17 +12,27 @@ import org.jspecify.annotations.Nullable;
 
 /// The flags that decide what `revert` writes.
 ///
-/// @param to the revision whose values are restored
-/// @param through the last revision to undo, [#FIRST_CHANGE] or [#NOW]
+/// @param to the point whose values are restored
+/// @param through the last point to undo. Null for the first change after `to`, unless `undoesAll`
+/// @param undoesAll whether to undo all changes after `to`
 /// @param replacementLease for keys whose lease is gone: 0 for no lease, or null to skip these keys
 /// @param match occurs in each key to revert, or null for all keys of the prefix
-record RevertOptions(long to, long through, @Nullable Long replacementLease, @Nullable Pattern match) {
-  static final long FIRST_CHANGE = 0;
-  static final long NOW = -1;
-
+record RevertOptions(
+    HistoryPoint to, @Nullable HistoryPoint through, boolean undoesAll, @Nullable Long replacementLease,
+    @Nullable Pattern match) {
   static RevertOptions of(Invocation call) throws ToolException {
-    long to = UndoCommands.revision(call, "to");
-    return new RevertOptions(to, parseThrough(call, to), parseLease(call), parseMatch(call));
+    HistoryPoint to = HistoryPoint.required(call, "to");
+    boolean undoesAll =
+        call.flags().isGiven("through") ? call.text("through").equals("now") : call.flags().isGiven("since");
+    HistoryPoint through = undoesAll ? null : HistoryPoint.of(call, "through");
+    if (HistoryPoint.isAbove(to, through, 0)) {
+      throw new ArgumentsException("--through must be after --to");
+    }
+    return new RevertOptions(to, through, undoesAll, parseLease(call), parseMatch(call));
+  }
+
+  boolean undoesFirstChange() {
+    return through == null && !undoesAll;
   }
 
   boolean selects(Bytes key) {
@@ -34,24 +44,6 @@ record RevertOptions(long to, long through, @Nullable Long replacementLease, @Nu
       return call.flags().isGiven("match") ? Pattern.compile(call.text("match")) : null;
     } catch (PatternSyntaxException e) {
       throw new ArgumentsException("--match must be a regular expression: " + e.getDescription());
-    }
-  }
-
-  private static long parseThrough(Invocation call, long to) throws ToolException {
-    if (!call.flags().isGiven("through")) {
-      return FIRST_CHANGE;
-    }
-    if (call.text("through").equals("now")) {
-      return NOW;
-    }
-    try {
-      long through = GoText.number(call.text("through"), 0);
-      if (through <= to) {
-        throw new ArgumentsException("--through must be after --to");
-      }
-      return through;
-    } catch (BadValueException e) {
-      throw new ArgumentsException("--through must be a revision or \"now\"");
     }
   }
 

@@ -36,6 +36,8 @@ final class RevertPlanner {
   /// The changes of another cluster cannot be undone here, so by default only its missing keys are written.
   private boolean onlyCreates;
 
+  private long to;
+  /// 0 if all later changes are undone, or if only keys are created.
   private long through;
   private long deletions;
   private long changedLater;
@@ -49,21 +51,28 @@ final class RevertPlanner {
   }
 
   void plan() throws ToolException, IOException, InterruptedException {
-    history.requireReached(Math.max(options.to(), options.through()));
+    to = history.revisionAt(options.to());
+    if (options.through() != null) {
+      through = history.revisionAt(options.through());
+      if (through < to) {
+        throw new ArgumentsException("--through must be after --to");
+      }
+    }
     Long replacement = options.replacementLease();
     if (replacement != null && isGone(replacement)) {
       throw new ToolException(ExitStatus.ERROR, "--replace-lease: " + EtcdError.LEASE_NOT_FOUND.message());
     }
-    KeyCursor targets = history.keysAt(options.to());
-    onlyCreates = options.through() == RevertOptions.FIRST_CHANGE && history.isOfAnotherCluster();
-    through = options.through() == RevertOptions.FIRST_CHANGE && !onlyCreates ? firstChange() : options.through();
-    KeyCursor undone =
-        through == RevertOptions.NOW || onlyCreates ? new KeyCursor(() -> null) : history.keysAt(through);
+    KeyCursor targets = history.keysAt(to);
+    onlyCreates = options.undoesFirstChange() && history.isOfAnotherCluster();
+    if (options.undoesFirstChange() && !onlyCreates) {
+      through = firstChange();
+    }
+    KeyCursor undone = through == 0 ? new KeyCursor(() -> null) : history.keysAt(through);
     KeyCursor currents = history.currentKeys();
     Bytes key = KeyCursor.lowestKey(targets, undone, currents);
     while (key != null) {
       KeyValue current = currents.take(key);
-      decide(key, targets.take(key), through == RevertOptions.NOW ? current : undone.take(key), current);
+      decide(key, targets.take(key), options.undoesAll() ? current : undone.take(key), current);
       key = KeyCursor.lowestKey(targets, undone, currents);
     }
   }
@@ -71,7 +80,7 @@ final class RevertPlanner {
   private long firstChange() throws ToolException, IOException, InterruptedException {
     List<HistoryEntry> found = new ArrayList<>();
     history.changes(
-        options.to() + 1,
+        to + 1,
         history.lastRevision(),
         entry -> {
           if (entry instanceof HistoryEntry.Change change && !options.selects(change.keyValue().key())) {
@@ -89,19 +98,19 @@ final class RevertPlanner {
           throw new ToolException(
               ExitStatus.ERROR,
               "the changes of " + revisions(gap.from(), gap.to()) + " are not available, so the first change after "
-                  + options.to() + " is unknown; give --through with a later revision, or --through now");
+                  + to + " is unknown; give --through with a later revision, or --through now");
     };
   }
 
   /// Null stands for an absent key.
   private void decide(Bytes key, @Nullable KeyValue target, @Nullable KeyValue undone, @Nullable KeyValue current)
       throws ToolException, IOException, InterruptedException {
-    history.checkSameCluster(options.to(), target, current);
+    history.checkSameCluster(to, target, current);
     if (!options.selects(key)) {
       return;
     }
     // Without --through, each remaining difference is reported, because the mistake may span more revisions.
-    boolean isUnaffected = options.through() != RevertOptions.FIRST_CHANGE && KeyValues.haveSameContent(target, undone);
+    boolean isUnaffected = !options.undoesFirstChange() && KeyValues.haveSameContent(target, undone);
     if (isUnaffected || (onlyCreates && target == null) || KeyValues.haveSameContent(target, current)) {
       return;
     }
@@ -169,11 +178,11 @@ final class RevertPlanner {
       err.line(options.match() == null ? "Nothing to revert." : "Nothing to revert among the keys that match.").flush();
       return;
     }
-    String end = through == RevertOptions.NOW ? "now" : Long.toString(through);
+    String end = options.undoesAll() ? "now" : Long.toString(through);
     String goal =
         onlyCreates
-            ? "copy the missing keys of revision " + options.to()
-            : "undo the changes after revision " + options.to() + " through " + end;
+            ? "copy the missing keys of revision " + to
+            : "undo the changes after revision " + to + " through " + end;
     err.line(
         "Plan to " + goal + ": create "
             + (plan.size() - lost.getCount()) + ", overwrite " + (lost.getCount() - deletions) + ", delete " + deletions

@@ -3,7 +3,6 @@ package dev.kvorum.ctl;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
-import dev.kvorum.api.WireFormatException;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.ToolException;
 import dev.kvorum.client.Etcd;
@@ -30,15 +29,17 @@ final class ServerChanges {
   private final Session session;
   private final Etcd etcd;
   private final KeyRange range;
+  private final ServerTimes times;
   private final Predicate<HistoryEntry> visitor;
   private long nextRevision;
   private boolean isStopped;
 
   /// @param visitor returns whether to go on
-  ServerChanges(Session session, Etcd etcd, KeyRange range, Predicate<HistoryEntry> visitor) {
+  ServerChanges(Session session, Etcd etcd, KeyRange range, ServerTimes times, Predicate<HistoryEntry> visitor) {
     this.session = session;
     this.etcd = etcd;
     this.range = range;
+    this.times = times;
     this.visitor = visitor;
   }
 
@@ -110,26 +111,26 @@ final class ServerChanges {
             + "; raise --command-timeout, or connect to a member instead of a proxy");
   }
 
-  private void visitEvents(Message response, long to) throws WireFormatException {
+  private void visitEvents(Message response, long to) throws ToolException, IOException, InterruptedException {
     long reached = response.header().number(Pb.ResponseHeader.REVISION);
     for (Message event : response.messages(Pb.WatchResponse.EVENTS)) {
       KeyValue keyValue = KeyValues.decode(event.message(Pb.Event.KV));
       reached = keyValue.modRevision();
       if (reached <= to) {
-        visit(new HistoryEntry.Change(event.truth(Pb.Event.TYPE), keyValue, 0));
+        visit(new HistoryEntry.Change(event.truth(Pb.Event.TYPE), keyValue, times.of(reached)));
       }
     }
     nextRevision = Math.max(nextRevision, response.truth(Pb.WatchResponse.FRAGMENT) ? reached : reached + 1);
   }
 
   /// For a single key, the put that has survived the compaction follows the gap.
-  private void visitGap(long compactRevision, long to) {
+  private void visitGap(long compactRevision, long to) throws ToolException, IOException, InterruptedException {
     long end = Math.min(to, compactRevision - 1);
     visit(new HistoryEntry.Gap(nextRevision, end, "compacted on the server; --backup-url reads a backup"));
     if (range.end().isEmpty()) {
       for (KeyValue kept : etcd.keys().run(Get.of(range).atRevision(compactRevision)).keyValues()) {
         if (nextRevision <= kept.modRevision() && kept.modRevision() <= end) {
-          visit(new HistoryEntry.Change(false, kept, 0));
+          visit(new HistoryEntry.Change(false, kept, times.of(kept.modRevision())));
         }
       }
     }

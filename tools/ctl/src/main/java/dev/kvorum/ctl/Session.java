@@ -148,12 +148,9 @@ final class Session implements AutoCloseable {
     if (kvorumOnly != null) {
       return kvorumOnly.inspect(method, request);
     }
-    try {
-      return new Message(await(calls.ask("inspectpb." + method, request.toByteArray(), patience()), patience()));
-    } catch (CallException e) {
-      if (e.code() != GrpcCode.UNIMPLEMENTED) {
-        throw failure(e);
-      }
+    Message response = inspectIfServed(method, request);
+    if (response != null) {
+      return response;
     }
     EndpointAnswers reports = EndpointAnswers.ask(this, endpoints(), DoctorReport.METHOD);
     List<String> rest = new ArrayList<>(reports.received().keySet());
@@ -165,6 +162,20 @@ final class Session implements AutoCloseable {
     }
     kvorumOnly = new Session(settings.withEndpoints(rest), shared);
     return kvorumOnly.inspect(method, request);
+  }
+
+  /// As [#inspect], but tries no other endpoint.
+  ///
+  /// @return null if the server does not have the method
+  @Nullable Message inspectIfServed(String method, ProtoWriter request) throws ToolException, InterruptedException {
+    try {
+      return new Message(await(calls.ask("inspectpb." + method, request.toByteArray(), patience()), patience()));
+    } catch (CallException e) {
+      if (e.code() != GrpcCode.UNIMPLEMENTED) {
+        throw failure(e);
+      }
+      return null;
+    }
   }
 
   private Message ask(String method, ProtoWriter request, CallOptions options)

@@ -6,19 +6,14 @@ import dev.kvorum.cli.ToolException;
 import dev.kvorum.client.Bytes;
 import dev.kvorum.client.KeyValue;
 import dev.kvorum.env.NativeText;
-import java.time.Instant;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// The output of `history`, `diff` and `revert`: lines with quoted keys and values, or one JSON object on each line.
 final class UndoDisplay {
-  private static final DateTimeFormatter TIME =
-      new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
-
   private final Display display;
   private final Output out;
   private final boolean isJson;
@@ -100,11 +95,7 @@ final class UndoDisplay {
   }
 
   private static String moment(HistoryEntry.Change change) {
-    return change.revision() + (change.timeMillis() == 0 ? "" : " " + time(change));
-  }
-
-  private static String time(HistoryEntry.Change change) {
-    return TIME.format(Instant.ofEpochMilli(change.timeMillis()));
+    return change.revision() + (change.time() == null ? "" : " " + change.time().text(ZoneId.systemDefault()));
   }
 
   private String text(KeyValue keyValue) {
@@ -130,7 +121,14 @@ final class UndoDisplay {
 
   private Json begin(String type, HistoryEntry.Change change) {
     Json json = begin(type).number("revision", change.revision());
-    return change.timeMillis() == 0 ? json : json.text("time", time(change));
+    ChangeTime time = change.time();
+    if (time == null) {
+      return json;
+    }
+    return time.isPrecise()
+        ? json.text("time", time.text(ZoneOffset.UTC))
+        : json.text("earliest_time", ChangeTime.text(time.earliestMillis(), ZoneOffset.UTC))
+            .text("latest_time", ChangeTime.text(time.latestMillis(), ZoneOffset.UTC));
   }
 
   private static Json field(Json json, String name, @Nullable KeyValue keyValue) {

@@ -6,14 +6,20 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.inspectpb.AccessRequest;
 import dev.kvorum.api.inspectpb.AccessResponse;
+import dev.kvorum.api.inspectpb.ChangesRequest;
+import dev.kvorum.api.inspectpb.DifferencesRequest;
 import dev.kvorum.api.inspectpb.KeyInterval;
 import dev.kvorum.api.inspectpb.KeyVersion;
 import dev.kvorum.api.inspectpb.SearchRequest;
+import dev.kvorum.api.inspectpb.TimesRequest;
+import dev.kvorum.api.inspectpb.TimesResponse;
 import dev.kvorum.api.inspectpb.UsageRequest;
 import dev.kvorum.api.inspectpb.VersionsRequest;
 import dev.kvorum.api.inspectpb.VersionsResponse;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.inspect.common.Inspection;
+import dev.kvorum.inspect.times.RevisionTimes;
+import dev.kvorum.inspect.times.TimeRecorder;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.state.auth.PermissionCheck;
@@ -24,10 +30,14 @@ import java.util.List;
 
 /// Serves `inspectpb.Keyspace`. Thread-safe.
 public final class KeyspaceService {
-  private final Inspection inspection;
+  private static final int TIMES_MAX = 1_000;
 
-  public KeyspaceService(Inspection inspection) {
+  private final Inspection inspection;
+  private final TimeRecorder recorder;
+
+  public KeyspaceService(Inspection inspection, TimeRecorder recorder) {
     this.inspection = inspection;
+    this.recorder = recorder;
   }
 
   public void usage(UsageRequest request, Caller caller, Reply<Encoded> reply) {
@@ -65,20 +75,65 @@ public final class KeyspaceService {
     int limit = Inspection.pageSize(request.getLimit());
     long newest = request.getBeforeRevision() > 0 ? request.getBeforeRevision() - 1 : view.currentRevision();
     List<KeyChange> changes = KeyChange.list(view, key, newest, limit + 1);
+    RevisionTimes times = recorder.timesUpTo(view.currentRevision());
     return VersionsResponse.newBuilder()
         .setHeader(inspection.header(view))
-        .addAllVersions(changes.stream().limit(limit).map(KeyspaceService::version).toList())
+        .addAllVersions(changes.stream().limit(limit).map(change -> version(change, times)).toList())
         .setMore(changes.size() > limit)
         .setCompactRevision(Math.max(0, view.compactRevision()))
         .build();
   }
 
-  private static KeyVersion version(KeyChange change) {
-    return KeyVersion.newBuilder()
-        .setRevision(change.revision())
-        .setIsDeletion(change.isDeletion())
-        .setValueBytes(change.valueBytes())
-        .build();
+  private static KeyVersion version(KeyChange change, RevisionTimes times) {
+    KeyVersion.Builder version =
+        KeyVersion.newBuilder()
+            .setRevision(change.revision())
+            .setIsDeletion(change.isDeletion())
+            .setValueBytes(change.valueBytes());
+    times.timeOf(change.revision()).ifPresent(version::setTime);
+    return version.build();
+  }
+
+  public void changes(ChangesRequest request, Caller caller, Reply<Encoded> reply) {
+    inspection.readLast(
+        caller,
+        Inspection.toClient(caller, reply),
+        view ->
+            new ChangesPage(request, view, readable(caller, request.getPrefix()))
+                .read(recorder.timesUpTo(view.currentRevision()))
+                .setHeader(inspection.header(view))
+                .build());
+  }
+
+  public void differences(DifferencesRequest request, Caller caller, Reply<Encoded> reply) {
+    inspection.read(
+        caller,
+        Inspection.toClient(caller, reply),
+        view ->
+            new DifferencesPage(request, view, inspection.local().world().clock())
+                .read(readable(caller, request.getPrefix()))
+                .setHeader(inspection.header(view))
+                .build());
+  }
+
+  public void times(TimesRequest request, Caller caller, Reply<Encoded> reply) {
+    inspection.read(caller, Inspection.toClient(caller, reply), view -> readTimes(view, request));
+  }
+
+  private TimesResponse readTimes(KvView view, TimesRequest request) {
+    Inspection.bounded("the number of revisions", request.getRevisionsCount(), 0, TIMES_MAX);
+    int following = Inspection.bounded("following", request.getFollowing(), 0, TIMES_MAX);
+    RevisionTimes times = recorder.timesUpTo(view.currentRevision());
+    TimesResponse.Builder response =
+        TimesResponse.newBuilder()
+            .setHeader(inspection.header(view))
+            .setNowMillis(recorder.nowMillis())
+            .addAllTimes(times.timesOf(request.getRevisionsList(), following));
+    if (request.getTimeMillis() != 0) {
+      RevisionTimes.Bounds bounds = times.revisionAt(request.getTimeMillis());
+      response.setLowestRevision(bounds.lowest()).setHighestRevision(bounds.highest());
+    }
+    return response.build();
   }
 
   public void access(AccessRequest request, Caller caller, Reply<Encoded> reply) {

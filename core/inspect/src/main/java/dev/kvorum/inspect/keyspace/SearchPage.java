@@ -11,11 +11,14 @@ import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.GoQuote;
 import dev.kvorum.env.NativeText;
 import dev.kvorum.inspect.common.Inspection;
+import dev.kvorum.state.keys.KeyChange;
 import dev.kvorum.state.keys.KeyCursor;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
+import dev.kvorum.state.keys.StoredKv;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Answers one `Search` request.
@@ -51,6 +54,8 @@ final class SearchPage {
       }
       if (cursor.isLive()) {
         search(cursor, key);
+      } else if (request.getIncludeDeleted()) {
+        searchDeleted(view, key);
       }
       budget.spend(key.length);
     }
@@ -59,20 +64,43 @@ final class SearchPage {
 
   private void search(KeyCursor cursor, byte[] key) throws CorruptionException {
     searched++;
-    byte[] text = request.getInValues() ? cursor.value() : key;
+    Match.Builder match = match(request.getInValues() ? cursor.value() : key, key);
+    if (match != null) {
+      page.addMatches(match.setModRevision(cursor.modRevision()).setValueBytes(cursor.valueBytes()));
+    }
+  }
+
+  /// Leaves the key out if its last value is compacted, because nothing could be restored then.
+  private void searchDeleted(KvView view, byte[] key) throws CorruptionException {
+    List<KeyChange> last = KeyChange.list(view, Bytes.wrap(key), view.currentRevision(), 2);
+    if (last.size() < 2 || last.getLast().isDeletion()) {
+      return;
+    }
+    long deletion = last.getFirst().revision();
+    byte[] text =
+        request.getInValues()
+            ? StoredKv.decode(Objects.requireNonNull(view.get(Bytes.wrap(key), deletion - 1))).value().array()
+            : key;
+    Match.Builder match = match(text, key);
+    if (match != null) {
+      page.addMatches(match.setModRevision(deletion).setValueBytes(last.getLast().valueBytes()).setIsDeleted(true));
+    }
+  }
+
+  private Match.@Nullable Builder match(byte[] text, byte[] key) {
     Finder.Found found = find(text, key);
     if (request.getInValues()) {
       budget.check();
     }
-    if (found != null) {
-      Match.Builder match =
-          request.getInValues()
-              ? excerpt(text, found)
-              : Match.newBuilder().setMatchStart(found.start()).setMatchEnd(found.end());
-      match.setKey(ByteString.copyFrom(key)).setModRevision(cursor.modRevision()).setValueBytes(cursor.valueBytes());
-      page.addMatches(match);
-      keyBytes += key.length;
+    if (found == null) {
+      return null;
     }
+    keyBytes += key.length;
+    Match.Builder match =
+        request.getInValues()
+            ? excerpt(text, found)
+            : Match.newBuilder().setMatchStart(found.start()).setMatchEnd(found.end());
+    return match.setKey(ByteString.copyFrom(key));
   }
 
   private Finder.@Nullable Found find(byte[] text, byte[] key) {

@@ -1,4 +1,4 @@
-/// Sums by prefix, and the search in keys and values.
+/// Sums by prefix, the search in keys and values, and the history of keys and prefixes.
 @NullMarked
 package dev.kvorum.inspect.keyspace;
 

@@ -92,6 +92,11 @@ public record MemberConfig(
     return memberDir().resolve("known-members");
   }
 
+  /// Holds the times at which the revisions were written.
+  public Path revisionTimesFile() {
+    return memberDir().resolve("revision-times");
+  }
+
   public Path checksumFile() {
     return memberDir().resolve("db-checksums");
   }

@@ -244,6 +244,11 @@ final class IndexView {
       return true;
     }
 
+    /// The revision of the key's last change, which can be a deletion.
+    long newestMain() {
+      return leaf().main(slot);
+    }
+
     /// The revision in force of the key that [#nextLive] found.
     long foundMain() {
       return foundMain;

@@ -65,6 +65,11 @@ public final class KeyCursor {
     return walk.sums(rev);
   }
 
+  /// The key's changes in the revisions above `after` and up to `revision`, as [KeyChange#list] gives them.
+  public List<KeyChange> changes(long after, long revision, int limit) {
+    return walk.newestMain() <= after ? List.of() : KeyChange.list(view, walk.entry(), after, revision, limit);
+  }
+
   /// Whether the key exists. The methods below may be called only after this one has returned true.
   public boolean isLive() {
     return walk.isLiveAt(rev);

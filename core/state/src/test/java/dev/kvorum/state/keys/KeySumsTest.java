@@ -21,7 +21,8 @@ class KeySumsTest {
 
       try (KvView view = rig.store.view()) {
         assertThat(view.sums(KeyRange.all())).isEqualTo(new KeySums(1, 4, 0));
-        assertThat(KeyChange.list(view, Bytes.utf8("a"), 99, 9)).containsExactly(new KeyChange(2, false, 3));
+        assertThat(KeyChange.list(view, Bytes.utf8("a"), 99, 9))
+            .containsExactly(new KeyChange(2, true, false, 3, 0));
       }
       txn.end();
       rig.store.publish();

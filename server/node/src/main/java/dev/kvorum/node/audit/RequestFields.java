@@ -24,6 +24,8 @@ import dev.kvorum.api.etcdserverpb.MemberUpdateRequest;
 import dev.kvorum.api.etcdserverpb.MoveLeaderRequest;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
+import dev.kvorum.api.inspectpb.ChangesRequest;
+import dev.kvorum.api.inspectpb.DifferencesRequest;
 import dev.kvorum.api.inspectpb.SearchRequest;
 import dev.kvorum.api.inspectpb.UsageRequest;
 import dev.kvorum.api.inspectpb.VersionsRequest;
@@ -127,6 +129,8 @@ final class RequestFields {
       case UsageRequest usage -> key(to, "prefix", bytes(usage.getPrefix()));
       case SearchRequest search -> key(to, "prefix", bytes(search.getPrefix())); // the pattern can be part of a value
       case VersionsRequest versions -> key(to, "key", bytes(versions.getKey()));
+      case ChangesRequest changes -> key(to, "prefix", bytes(changes.getPrefix()));
+      case DifferencesRequest differences -> key(to, "prefix", bytes(differences.getPrefix()));
       default -> {} // the method says it all
     }
   }

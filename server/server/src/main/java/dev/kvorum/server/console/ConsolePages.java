@@ -37,6 +37,10 @@ public final class ConsolePages implements HttpHandler {
   public void handle(HttpExchange exchange) {
     HttpQuery query = exchange.query();
     String path = query.path();
+    if (path.equals("/") && isRead(query)) {
+      exchange.answer(redirectToConsole());
+      return;
+    }
     if (!serves(path)) {
       others.handle(exchange);
       return;
@@ -47,13 +51,21 @@ public final class ConsolePages implements HttpHandler {
       query.headers().remove(HttpHeaderNames.COOKIE);
       exchange.answerWith("X-Accel-Buffering", "no"); // otherwise nginx holds back the events of a watch
       gateway.serveConsole(exchange, path.substring(API.length()));
-    } else if (!query.isGet() && !query.method().equals("HEAD")) {
+    } else if (!isRead(query)) {
       exchange.answer(HttpAnswer.methodNotAllowed("GET, HEAD"));
     } else if (path.startsWith(ROOT)) {
       serveFile(exchange, path.equals(ROOT) ? INDEX : path.substring(ROOT.length()));
     } else {
-      exchange.answer(HttpAnswer.redirect("ui/", true)); // relative, because a reverse proxy may add a prefix
+      exchange.answer(redirectToConsole());
     }
+  }
+
+  private static boolean isRead(HttpQuery query) {
+    return query.isGet() || query.method().equals("HEAD");
+  }
+
+  private static HttpAnswer redirectToConsole() {
+    return HttpAnswer.redirect("ui/", true); // relative, because a reverse proxy may add a prefix
   }
 
   private static void addDefaultHeaders(HttpExchange exchange) {

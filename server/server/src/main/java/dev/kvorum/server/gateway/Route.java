@@ -74,6 +74,9 @@ record Route(String method, Descriptor request, Descriptor answer) {
       inspectpb.Keyspace/Usage                  /v3/inspect/usage
       inspectpb.Keyspace/Search                 /v3/inspect/search
       inspectpb.Keyspace/Versions               /v3/inspect/versions
+      inspectpb.Keyspace/Changes                /v3/inspect/changes
+      inspectpb.Keyspace/Differences            /v3/inspect/differences
+      inspectpb.Keyspace/Times                  /v3/inspect/times
       inspectpb.Keyspace/Access                 /v3/inspect/access
       inspectpb.Activity/Top                    /v3/inspect/top
       inspectpb.Coordination/Watchers           /v3/inspect/watchers
