@@ -3,6 +3,7 @@ import { badge, card } from '../components/layout.js';
 import { nameText } from '../components/names.js';
 import { dataTable } from '../components/table.js';
 import { amount, formatCount, formatNanos, formatPercent } from '../data/format.js';
+import { t } from '../language/language.js';
 
 /**
  * With its part of the client's refusals, or else of the delay.
@@ -19,23 +20,23 @@ export function delaysCard(delays) {
   return (
     delays.length > 0 &&
     card(
-      { title: 'Delayed clients' },
+      { title: t('Delayed clients') },
       dataTable(delays, [
         {
-          title: 'Client',
+          title: t('Client'),
           kind: 'wide',
-          cell: ({ client }) => (client ? nameText(client) : span('muted', 'All others')),
+          cell: ({ client }) => (client ? nameText(client) : span('muted', t('All others'))),
         },
-        { title: 'For', cell: ({ resource }) => resource },
-        { title: 'Most on connection', cell: connectionText },
-        { title: 'Delayed', kind: 'number', cell: ({ total }) => formatCount(total?.delayed) },
+        { title: t('For'), cell: ({ resource }) => resource },
+        { title: t('Most on connection'), cell: connectionText },
+        { title: t('Delayed'), kind: 'number', cell: ({ total }) => formatCount(total?.delayed) },
         {
-          title: 'Mean delay',
+          title: t('Mean delay'),
           kind: 'number',
           cell: ({ total }) => (total?.delayed ? formatNanos(amount(total.nanos) / amount(total.delayed)) : '–'),
         },
         {
-          title: 'Refused',
+          title: t('Refused'),
           kind: 'number',
           cell: ({ total }) => (total?.refused ? badge('critical', formatCount(total.refused)) : span('muted', '0')),
         },

@@ -5,15 +5,16 @@ import { fragment } from '../components/elements.js';
 import { pageHeader } from '../components/layout.js';
 import { notice, whenLoaded } from '../components/states.js';
 import { parseId } from '../data/format.js';
+import { t } from '../language/language.js';
 import { memberName, useReport } from '../state/cluster.js';
 import { useQuery } from '../state/query.js';
 import { slowestCard } from './slowest.js';
 import { trafficCards } from './traffic.js';
 import { watchersCard } from './watchers.js';
 
-const TABS = { '': 'Busiest', slowest: 'Slowest requests', watchers: 'Watchers' };
-const WINDOWS = { 60: '1 min', 300: '5 min' };
-const ORDERS = { requests: 'By requests', bytes: 'By bytes', time: 'By time' };
+const TABS = { '': t('Busiest'), slowest: t('Slowest requests'), watchers: t('Watchers') };
+const WINDOWS = { 60: t('{0} min', 1), 300: t('{0} min', 5) };
+const ORDERS = { requests: t('By requests'), bytes: t('By bytes'), time: t('By time') };
 const POLL_MILLIS = 3000;
 
 /** @param {{ params: Params }} props */
@@ -23,13 +24,13 @@ export function ActivityPage({ params }) {
   const memberId = parseId(params.member);
   return fragment(
     pageHeader(
-      'Activity',
-      'What clients ask for, and where the time goes.',
-      tab === '' && choiceLinks('segments', 'Order', 'by', ORDERS),
-      tab === 'watchers' ? prefixFilter() : choiceLinks('segments', 'Period', 'seconds', WINDOWS),
+      t('Activity'),
+      t('What clients ask for, and where the time goes.'),
+      tab === '' && choiceLinks('segments', t('Order'), 'by', ORDERS),
+      tab === 'watchers' ? prefixFilter() : choiceLinks('segments', t('Period'), 'seconds', WINDOWS),
       memberSelect(report),
     ),
-    choiceLinks('tabs', 'Views of the activity', 'tab', TABS),
+    choiceLinks('tabs', t('Views of the activity'), 'tab', TABS),
     tab === 'watchers'
       ? h(Watchers, { report, memberId, prefix: params.prefix ?? '' })
       : h(Requests, { report, memberId, showsSlowest: tab === 'slowest' }),
@@ -74,11 +75,13 @@ function missingMembers(report, ids) {
     ids &&
     notice(
       'warning',
-      'The figures are incomplete. These members do not answer, or run etcd or an older Kvorum: ',
-      `${ids
-        .map((id) => memberName(report, id))
-        .sort()
-        .join(', ')}.`,
+      t(
+        'The figures are incomplete. These members do not answer, or run etcd or an older Kvorum: {0}.',
+        ids
+          .map((id) => memberName(report, id))
+          .sort()
+          .join(', '),
+      ),
     )
   );
 }

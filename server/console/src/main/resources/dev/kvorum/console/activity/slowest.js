@@ -5,16 +5,17 @@ import { emptyState } from '../components/states.js';
 import { dataTable } from '../components/table.js';
 import { fromBase64 } from '../data/bytes.js';
 import { amount, formatNanos, formatTime } from '../data/format.js';
+import { t } from '../language/language.js';
 import { memberName } from '../state/cluster.js';
 
 /** @import { Column } from '../components/table.js' */
 
 /** @type {[string, Api.Phase][]} */
 const PHASES = [
-  ['Queue', 'queue_nanos'],
-  ['Log', 'log_nanos'],
-  ['Replication', 'replication_nanos'],
-  ['Apply', 'apply_nanos'],
+  [t('Queue'), 'queue_nanos'],
+  [t('Log'), 'log_nanos'],
+  [t('Replication'), 'replication_nanos'],
+  [t('Apply'), 'apply_nanos'],
 ];
 
 /**
@@ -23,7 +24,10 @@ const PHASES = [
  */
 export function slowestCard(requests, report) {
   if (requests.length === 0) {
-    return div('card', emptyState('clock', 'No slow requests', 'The slowest requests of this period appear here.'));
+    return div(
+      'card',
+      emptyState('clock', t('No slow requests'), t('The slowest requests of this period appear here.')),
+    );
   }
 
   /** @param {Api.SlowRequest} request */
@@ -33,7 +37,7 @@ export function slowestCard(requests, report) {
     return [
       div('row', strong('', method), span('clip', keyText(fromBase64(key)))),
       div({ class: 'muted small clip', title: origin }, origin),
-      request.delay_nanos && div('small', `Delayed ${formatNanos(request.delay_nanos)} for ${request.resource}`),
+      request.delay_nanos && div('small', t('Delayed {0} for {1}', formatNanos(request.delay_nanos), request.resource)),
       error && div({ class: 'error-text small clip', title: error }, error),
     ];
   }
@@ -45,11 +49,11 @@ export function slowestCard(requests, report) {
     cell: (request) => span('muted', request[field] ? formatNanos(request[field]) : '–'),
   }));
   return card(
-    { title: 'Slowest requests', aside: legend(PHASES.map(([title]) => title)) },
+    { title: t('Slowest requests'), aside: legend(PHASES.map(([title]) => title)) },
     dataTable(requests, [
-      { title: 'Request', kind: 'wide', cell: describe },
+      { title: t('Request'), kind: 'wide', cell: describe },
       {
-        title: 'Total',
+        title: t('Total'),
         cell: (request) => [
           strong('', formatNanos(request.nanos)),
           bar(

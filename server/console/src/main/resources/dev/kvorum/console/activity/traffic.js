@@ -14,6 +14,7 @@ import {
   formatSeconds,
   plural,
 } from '../data/format.js';
+import { t } from '../language/language.js';
 import { pageUrl, route, urlWith } from '../state/route.js';
 import { delaysCard } from './delays.js';
 
@@ -60,26 +61,26 @@ export function trafficCards(top, order) {
           rows.length > TOP_ROWS &&
           a(
             { class: 'link', href: urlWith({ all: showsAll ? '' : '1' }) },
-            showsAll ? 'Show fewer' : `Show ${rows.length}`,
+            showsAll ? t('Show fewer') : t('Show {0}', rows.length),
           ),
       },
       dataTable(showsAll ? rows : rows.slice(0, TOP_ROWS), [
         {
-          title: 'Name',
+          title: t('Name'),
           kind: 'wide',
-          cell: ({ name, user }) => (name || user ? showName(fromBase64(name), user) : span('muted', 'All others')),
+          cell: ({ name, user }) => (name || user ? showName(fromBase64(name), user) : span('muted', t('All others'))),
         },
         {
-          title: 'Share',
+          title: t('Share'),
           cell: (row) =>
             span('status', bar([weigh(row)], weigh(total)), formatPercent(weigh(row) / (weigh(total) || 1))),
         },
-        { title: 'Reads/s', kind: 'number', cell: (row) => formatCompact(perSecond(row.reads)) },
-        { title: 'Writes/s', kind: 'number', cell: (row) => formatCompact(perSecond(row.writes)) },
-        { title: 'Bytes/s', kind: 'number', cell: (row) => formatBytes(perSecond(bytesOf(row))) },
-        { title: 'Mean time', kind: 'number', cell: meanTime },
+        { title: t('Reads/s'), kind: 'number', cell: (row) => formatCompact(perSecond(row.reads)) },
+        { title: t('Writes/s'), kind: 'number', cell: (row) => formatCompact(perSecond(row.writes)) },
+        { title: t('Bytes/s'), kind: 'number', cell: (row) => formatBytes(perSecond(bytesOf(row))) },
+        { title: t('Mean time'), kind: 'number', cell: meanTime },
         {
-          title: 'Errors',
+          title: t('Errors'),
           kind: 'number',
           cell: (row) => (row.errors ? badge('critical', formatCount(row.errors)) : span('muted', '0')),
         },
@@ -90,32 +91,33 @@ export function trafficCards(top, order) {
     dl(
       'stats',
       stat(
-        'Reads',
+        t('Reads'),
         `${formatCompact(perSecond(total.reads))}/s`,
-        `${formatCount(total.reads)} in ${formatSeconds(amount(millis) / 1000)}`,
+        t('{0} in {1}', formatCount(total.reads), formatSeconds(amount(millis) / 1000)),
       ),
       stat(
-        'Writes',
+        t('Writes'),
         `${formatCompact(perSecond(total.writes))}/s`,
-        `${formatCount(total.writes)} in ${formatSeconds(amount(millis) / 1000)}`,
+        t('{0} in {1}', formatCount(total.writes), formatSeconds(amount(millis) / 1000)),
       ),
       stat(
-        'Sent',
+        t('Sent'),
         `${formatBytes(perSecond(total.sent_bytes))}/s`,
-        `${formatBytes(perSecond(total.received_bytes))}/s received`,
+        t('{0}/s received', formatBytes(perSecond(total.received_bytes))),
       ),
-      stat('Mean time', meanTime(total), plural(total.errors, 'error')),
+      stat(t('Mean time'), meanTime(total), plural(total.errors, '{0} error', '{0} errors')),
     ),
     requestsOf(total) === 0 &&
-      div('card', emptyState('activity', 'No requests', 'No client has sent a request in this period.')),
+      div('card', emptyState('activity', t('No requests'), t('No client has sent a request in this period.'))),
     delaysCard(delays),
-    ranking('Prefixes', prefixes, prefixLink),
-    ranking('Clients', clients, (client, user) => clientText({ client, user })),
-    ranking('Methods', methods, (name) => name),
+    ranking(t('Prefixes'), prefixes, prefixLink),
+    ranking(t('Clients'), clients, (client, user) => clientText({ client, user })),
+    ranking(t('Methods'), methods, (name) => name),
     p(
       'muted small',
-      'Under high load, these figures are estimates. ',
-      'A prefix does not include longer prefixes that have their own row.',
+      t(
+        'Under high load, these figures are estimates. A prefix does not include longer prefixes that have their own row.',
+      ),
     ),
   );
 }

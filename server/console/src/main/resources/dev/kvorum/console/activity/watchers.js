@@ -4,6 +4,7 @@ import { clientText, intervalText } from '../components/names.js';
 import { emptyState } from '../components/states.js';
 import { dataTable } from '../components/table.js';
 import { amount, formatBytes, formatCount, plural } from '../data/format.js';
+import { t } from '../language/language.js';
 import { memberName } from '../state/cluster.js';
 
 /**
@@ -12,25 +13,31 @@ import { memberName } from '../state/cluster.js';
  */
 export function watchersCard({ watchers = [], total, lagging }, report) {
   if (watchers.length === 0) {
-    return div('card', emptyState('activity', 'No watchers', 'Clients that watch keys appear here, with their lag.'));
+    return div(
+      'card',
+      emptyState('activity', t('No watchers'), t('Clients that watch keys appear here, with their lag.')),
+    );
   }
   return card(
     {
-      title: plural(total, 'watcher'),
-      aside: lagging ? statusDot('warning', `${formatCount(lagging)} behind`) : statusDot('good', 'All up to date'),
+      title: plural(total, '{0} watcher', '{0} watchers'),
+      aside: lagging
+        ? statusDot('warning', t('{0} behind', formatCount(lagging)))
+        : statusDot('good', t('All up to date')),
     },
     dataTable(watchers, [
-      { title: 'Keys', kind: 'wide', cell: intervalText },
-      { title: 'Client', cell: clientText },
-      { title: 'Member', cell: (watcher) => memberName(report, watcher.member_id) },
+      { title: t('Keys'), kind: 'wide', cell: intervalText },
+      { title: t('Client'), cell: clientText },
+      { title: t('Member'), cell: (watcher) => memberName(report, watcher.member_id) },
       {
-        title: 'Lag',
+        title: t('Lag'),
         kind: 'number',
-        cell: ({ lag_revisions: lag }) => (lag ? badge('warning', plural(lag, 'revision')) : span('muted', 'None')),
+        cell: ({ lag_revisions: lag }) =>
+          lag ? badge('warning', plural(lag, '{0} revision', '{0} revisions')) : span('muted', t('None')),
       },
-      { title: 'Queued', kind: 'number', cell: (watcher) => formatBytes(watcher.queued_bytes) },
+      { title: t('Queued'), kind: 'number', cell: (watcher) => formatBytes(watcher.queued_bytes) },
     ]),
     watchers.length < amount(total) &&
-      p('card-note', `These are the ${watchers.length} with the largest lag. Filter by prefix to see others.`),
+      p('card-note', t('These are the {0} with the largest lag. Filter by prefix to see others.', watchers.length)),
   );
 }

@@ -1,4 +1,5 @@
 import { capitalize } from '../data/format.js';
+import { t } from '../language/language.js';
 import { Store } from '../state/store.js';
 
 const TOKEN_ITEM = `kvorum.token:${location.pathname}`;
@@ -7,17 +8,20 @@ const NEEDS_SIGN_IN = /invalid auth token|user name is empty|revision of auth st
 
 /** @type {[RegExp, string][]} */
 const EXPLANATIONS = [
-  [NEEDS_SIGN_IN, 'Your session has expired. Sign in again.'],
-  [/authentication failed/, 'The user name or the password is wrong.'],
-  [/permission denied/, 'Your roles do not give you the permission for this.'],
-  [/no leader/, 'The member has no leader. Try again when a majority of the cluster is running.'],
-  [/timed out/, 'The request has timed out, possibly for lack of a leader. A change may still take effect.'],
-  [/has been compacted/, 'A compaction has removed this revision.'],
-  [/too large|larger than max/, 'The request is too large for the member. Its limit is --max-request-bytes.'],
-  [/not supported for learner/, 'This member is a learner, which cannot do this. Open the console of a voting member.'],
-  [/HTTP status 413/, 'The request is too large for the member or for a proxy in front of it.'],
-  [/HTTP status 50[24]/, 'The proxy has no answer from the member. A change may still take effect.'],
-  [/space exceeded/, 'The database has reached its quota. The overview shows how to free space.'],
+  [NEEDS_SIGN_IN, t('Your session has expired. Sign in again.')],
+  [/authentication failed/, t('The user name or the password is wrong.')],
+  [/permission denied/, t('Your roles do not give you the permission for this.')],
+  [/no leader/, t('The member has no leader. Try again when a majority of the cluster is running.')],
+  [/timed out/, t('The request has timed out, possibly for lack of a leader. A change may still take effect.')],
+  [/has been compacted/, t('A compaction has removed this revision.')],
+  [/too large|larger than max/, t('The request is too large for the member. Its limit is --max-request-bytes.')],
+  [
+    /not supported for learner/,
+    t('This member is a learner, which cannot do this. Open the console of a voting member.'),
+  ],
+  [/HTTP status 413/, t('The request is too large for the member or for a proxy in front of it.')],
+  [/HTTP status 50[24]/, t('The proxy has no answer from the member. A change may still take effect.')],
+  [/space exceeded/, t('The database has reached its quota. The overview shows how to free space.')],
 ];
 
 /** What was asked for does not exist, so there is no use in asking again. */
@@ -41,13 +45,16 @@ export function hasToken() {
   return Boolean(sessionStorage.getItem(TOKEN_ITEM));
 }
 
-/** @param {string} message of the member */
+/**
+ * An error that can be shown. Its `cause` is the message as the member gave it.
+ * @param {string} message
+ */
 export function explain(message) {
   if (message.includes('lease not found')) {
-    return new NotFoundError('The lease does not exist. It may have expired.');
+    return new NotFoundError(t('The lease does not exist. It may have expired.'), { cause: message });
   }
   const known = EXPLANATIONS.find(([pattern]) => pattern.test(message));
-  return new Error(known?.[1] ?? capitalize(message.replace(/^etcdserver: (mvcc: )?/, '')));
+  return new Error(known?.[1] ?? capitalize(message.replace(/^etcdserver: (mvcc: )?/, '')), { cause: message });
 }
 
 /** @param {unknown} thrown */
@@ -58,7 +65,7 @@ export function asError(thrown) {
 /** @param {Response} response */
 async function failureMessage(response) {
   const type = response.headers.get('Content-Type') ?? '';
-  const status = `The server has answered with HTTP status ${response.status}.`;
+  const status = t('The server has answered with HTTP status {0}.', response.status);
   if (type.startsWith('application/json')) {
     /** @type {unknown} */
     const failure = await response.json();
@@ -89,7 +96,7 @@ export async function post(path, body, signal) {
     headers.set('Grpc-Metadata-Hasleader', 'true');
   }
   const response = await fetch(`api/${path}`, { method: 'POST', headers, body, signal }).catch(() => {
-    throw new Error('The member does not answer. Check that it is running and that you can reach it.');
+    throw new Error(t('The member does not answer. Check that it is running and that you can reach it.'));
   });
   if (response.ok) {
     return response;
@@ -97,7 +104,9 @@ export async function post(path, body, signal) {
   const message = await failureMessage(response);
   if (NEEDS_SIGN_IN.test(message) && token === sessionStorage.getItem(TOKEN_ITEM)) {
     setToken('');
-    signInReason.set(token ? 'Your session has expired.' : signInReason.value || 'Authentication has been turned on.');
+    signInReason.set(
+      token ? t('Your session has expired.') : signInReason.value || t('Authentication has been turned on.'),
+    );
   }
   throw explain(message);
 }

@@ -12,10 +12,14 @@ export const ABSENT = '0';
  */
 export async function readEntry(key, revision) {
   const { kvs } = await call('kv/range', { key: btoa(key), revision, serializable: true });
-  const kv = kvs?.[0];
-  if (!kv) {
-    return null;
-  }
+  return kvs?.[0] ? toEntry(kvs[0]) : null;
+}
+
+/**
+ * @param {Api.KeyValue} kv
+ * @returns {Entry}
+ */
+export function toEntry(kv) {
   return {
     value: fromBase64(kv.value),
     revision: kv.mod_revision,

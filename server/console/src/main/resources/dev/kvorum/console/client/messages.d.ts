@@ -18,7 +18,9 @@ declare namespace Api {
       'mod_revision' | 'create_revision'
     >;
   type Operation =
-    { request_put: { key: Base64; value: Base64; ignore_lease: boolean } } | { request_delete_range: Interval };
+    | { request_put: { key: Base64; value: Base64; ignore_lease?: boolean; lease?: Int64 } }
+    | { request_delete_range: Interval }
+    | { request_range: Interval };
   type Event = { type?: 'DELETE'; kv: KeyValue };
   interface WatchResponse extends Header, Numbers<'watch_id' | 'compact_revision'> {
     created?: boolean;
@@ -40,9 +42,27 @@ declare namespace Api {
   type Sums = Numbers<'keys' | 'live_bytes' | 'history_bytes'>;
   type Child = { key: Base64; is_prefix?: boolean; sums?: Sums };
   type Usage = { total?: Sums; children?: Child[]; next?: Base64; compact_revision?: Int64 };
-  type Search = { prefix: Base64; pattern: Base64; is_regex: boolean; ignore_case: boolean; in_values: boolean };
-  type Match = { key: Base64; excerpt?: Base64; match_start?: number; match_end?: number };
-  type Version = { revision: Int64; is_deletion?: boolean; value_bytes?: Int64 };
+  type Search = { prefix: Base64; pattern: Base64 } & Partial<
+    Record<'is_regex' | 'ignore_case' | 'in_values' | 'include_deleted', boolean>
+  >;
+  interface Match {
+    key: Base64;
+    mod_revision: Int64;
+    value_bytes?: Int64;
+    excerpt?: Base64;
+    match_start?: number;
+    match_end?: number;
+    is_deleted?: boolean;
+  }
+  type RevisionTime = Record<'first_revision' | 'last_revision' | 'earliest_millis' | 'latest_millis', Int64>;
+  type Times = { times?: RevisionTime[] } & Numbers<'lowest_revision' | 'highest_revision'>;
+  interface RevisionChanges extends Numbers<'created' | 'updated' | 'deleted' | 'value_bytes'> {
+    revision: Int64;
+    time?: RevisionTime;
+    keys?: { key: Base64; kind?: 'CREATED' | 'DELETED' }[];
+  }
+  type Difference = { key: Base64; before?: KeyValue; after?: KeyValue; current?: KeyValue };
+  type Version = { revision: Int64; is_deletion?: boolean; value_bytes?: Int64; time?: RevisionTime };
   type Versions = { versions?: Version[]; more?: boolean; compact_revision?: Int64 };
 
   type Traffic = { name?: Base64; user?: string } & Numbers<
@@ -145,11 +165,16 @@ declare namespace Api {
   /** The request and the response of each path. */
   interface Calls {
     'kv/range': [
-      Interval & { revision?: Int64; serializable?: boolean; count_only?: boolean },
-      { kvs?: KeyValue[]; count?: Int64 },
+      Interval & { revision?: Int64; serializable?: boolean; count_only?: boolean; limit?: number },
+      { kvs?: KeyValue[]; count?: Int64; more?: boolean },
     ];
-    'kv/txn': [{ compare: Compare[]; success: Operation[] }, { succeeded?: boolean }];
+    'kv/txn': [
+      { compare?: Compare[]; success: Operation[] },
+      { succeeded?: boolean; responses?: { response_range?: { kvs?: KeyValue[] } }[] },
+    ];
     'kv/deleterange': [Interval, unknown];
+    'lease/grant': [{ TTL: number }, { ID: Int64 }];
+    'lease/timetolive': [{ ID: Int64 }, Numbers<'TTL' | 'grantedTTL'>];
     'lease/revoke': [{ ID: Int64 }, unknown];
     'auth/authenticate': [{ name: string; password: string }, { token: string }];
     'auth/user/list': [Empty, { users?: string[] }];
@@ -169,6 +194,15 @@ declare namespace Api {
     'inspect/usage': [Paging & { prefix: Base64; order?: 'BYTES' | 'KEYS'; include_deleted?: boolean }, Usage];
     'inspect/search': [Paging & Search, { matches?: Match[]; next?: Base64 } & Numbers<'searched_keys' | 'total_keys'>];
     'inspect/versions': [{ key: Base64; before_revision?: Int64; limit: number }, Versions];
+    'inspect/changes': [
+      { prefix: Base64; limit: number } & Numbers<'before_revision' | 'after_revision'>,
+      { revisions?: RevisionChanges[]; more?: boolean; compact_revision?: Int64 },
+    ];
+    'inspect/differences': [
+      Paging & { prefix: Base64; from_revision: Int64; to_revision?: Int64; with_current?: boolean },
+      { differences?: Difference[]; next?: Base64 },
+    ];
+    'inspect/times': [{ revisions?: Int64[]; time_millis?: Int64 }, Times];
     'inspect/top': [{ seconds: number; member_id?: Int64; order: string }, Top];
     'inspect/watchers': [
       { member_id?: Int64; prefix: Base64 },

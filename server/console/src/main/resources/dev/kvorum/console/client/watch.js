@@ -1,4 +1,5 @@
 import { toInterval } from '../data/ranges.js';
+import { t } from '../language/language.js';
 import { explain, post } from './gateway.js';
 
 /**
@@ -27,7 +28,7 @@ export async function watchRanges(ranges, starts, signal, onResponse) {
       onResponse(parseResponse(line), line.length);
     }
   }
-  throw new Error('The connection has ended.');
+  throw new Error(t('The connection has ended.'));
 }
 
 /** @param {string} line */
@@ -36,7 +37,7 @@ function parseResponse(line) {
   const message = JSON.parse(line);
   const { result, error } = /** @type {Api.WatchLine} */ (message);
   if (!result || (result.canceled && !result.compact_revision)) {
-    throw explain(error?.message ?? result?.cancel_reason ?? 'The member has canceled the watch.');
+    throw explain(error?.message ?? result?.cancel_reason ?? t('The member has canceled the watch.'));
   }
   return result;
 }

@@ -1,3 +1,4 @@
+import { t } from '../language/language.js';
 import { iconButton } from './controls.js';
 import { code, div } from './elements.js';
 import { showToast } from './toast.js';
@@ -10,7 +11,7 @@ function copy(text) {
   };
   document.addEventListener('copy', fill);
   // navigator.clipboard does not exist on a page that is served over plain HTTP.
-  showToast(document.execCommand('copy') ? 'Copied' : 'The browser does not allow copying');
+  showToast(document.execCommand('copy') ? t('Copied') : t('The browser does not allow copying'));
   document.removeEventListener('copy', fill);
 }
 
@@ -24,5 +25,5 @@ export function copyButton(title, text) {
 
 /** @param {string} command */
 export function commandLine(command) {
-  return div('command', code('grow', command), copyButton('Copy the command', command));
+  return div('command', code('grow', command), copyButton(t('Copy the command'), command));
 }

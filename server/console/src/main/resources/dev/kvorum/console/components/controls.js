@@ -1,5 +1,6 @@
 import { escapeKey, parseKey } from '../data/bytes.js';
 import { formatId } from '../data/format.js';
+import { t } from '../language/language.js';
 import { memberName, membersByName } from '../state/cluster.js';
 import { navigate, route, urlWith } from '../state/route.js';
 import { a, button, input, nav, option, select } from './elements.js';
@@ -62,11 +63,11 @@ export function choiceLinks(look, title, param, choices, current = chosen(param,
 export function memberSelect(report) {
   return select(
     {
-      'aria-label': 'Member',
+      'aria-label': t('Member'),
       value: route.value.params.member ?? '',
       onChange: (event) => navigate(urlWith({ member: event.currentTarget.value })),
     },
-    option({ value: '' }, 'All members'),
+    option({ value: '' }, t('All members')),
     membersByName(report).map(({ id }) => option({ value: formatId(id) }, memberName(report, id))),
   );
 }
@@ -75,8 +76,8 @@ export function memberSelect(report) {
 export function prefixFilter() {
   const text = escapeKey(route.value.params.prefix ?? '');
   return input({
-    'aria-label': 'Filter by prefix',
-    placeholder: 'Filter by prefix',
+    'aria-label': t('Filter by prefix'),
+    placeholder: t('Filter by prefix'),
     defaultValue: text,
     onChange: (event) => navigate(urlWith({ prefix: parseKey(event.currentTarget.value) })),
   });

@@ -1,5 +1,6 @@
 import { h } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import { t } from '../language/language.js';
 import { refreshAll, useAction } from '../state/query.js';
 import { route } from '../state/route.js';
 import { Store } from '../state/store.js';
@@ -19,6 +20,7 @@ export function openDialog(content) {
 }
 
 export function closeDialog() {
+  document.querySelector('dialog')?.close(); // at once, so that the caller can move the focus
   currentDialog.set(null);
 }
 
@@ -48,12 +50,16 @@ export function FormDialog({ title, action, onSubmit, done, destroys, disabled =
 
   /** @param {FormValues} values */
   async function submit(values) {
+    const opened = currentDialog.value;
     try {
       await onSubmit(values);
     } finally {
       refreshAll();
     }
-    ref.current?.close();
+    // The action may have opened another dialog, which replaces this one.
+    if (currentDialog.value === opened) {
+      ref.current?.close();
+    }
     if (done) {
       showToast(done);
     }
@@ -73,10 +79,10 @@ export function FormDialog({ title, action, onSubmit, done, destroys, disabled =
       { class: 'stack', onSubmit: submitHandler((values) => start(() => submit(values))) },
       h2({ id: 'dialog-title' }, title),
       children,
-      error && notice('critical', error.message),
       div(
-        'row end',
-        textButton('Cancel', () => ref.current?.close(), { disabled: isBusy }),
+        'row wrap end dialog-actions',
+        error && notice('critical', error.message),
+        textButton(t('Cancel'), () => ref.current?.close(), { disabled: isBusy }),
         button({ class: `button ${destroys ? 'danger' : 'primary'}`, disabled, 'aria-busy': isBusy }, action),
       ),
     ),

@@ -27,11 +27,11 @@ export function stat(title, value, note) {
   return div('', dt('', title), dd('stat-value', value), note && dd('muted small', note));
 }
 
-/** @param {Record<string, Children>} values empty ones are left out */
+/** @param {[string, Children][]} values titles and values; empty values are left out */
 export function facts(values) {
   return dl(
     'facts',
-    Object.entries(values).map(([title, value]) => value && div('', dt('', title), dd('', value))),
+    values.map(([title, value]) => value && div('', dt('', title), dd('', value))),
   );
 }
 

@@ -1,6 +1,7 @@
 import { encodeUtf8, shortKey } from '../data/bytes.js';
 import { formatId } from '../data/format.js';
 import { fromInterval, prefixRange, singleKey } from '../data/ranges.js';
+import { rich, t } from '../language/language.js';
 import { pageUrl } from '../state/route.js';
 import { a, bdi, nav, span } from './elements.js';
 import { icon } from './icon.js';
@@ -19,6 +20,11 @@ export function keyText(key, maxBytes) {
     { class: 'key', title: text },
     /[^ -~]/.test(text) ? text.split(/(\/)/).map((part) => bdi('', part)) : text,
   );
+}
+
+/** @param {Bytes} prefix */
+export function prefixText(prefix) {
+  return prefix ? keyText(prefix) : t('All keys');
 }
 
 /** @param {Bytes} key */
@@ -45,14 +51,14 @@ export function nameText(name) {
 export function intervalText(interval) {
   const { start, end } = fromInterval(interval);
   if (end === null) {
-    return start === '\0' ? 'All keys' : span('', keyText(start), span('muted', ' and all later keys'));
+    return start === '\0' ? t('All keys') : span('', rich('{0} and all later keys', keyText(start)));
   }
   if (end === singleKey(start).end) {
     return keyText(start);
   }
   return end === prefixRange(start).end
-    ? span('', keyText(start), span('muted small', ' prefix'))
-    : span('', keyText(start), span('muted', ' up to '), keyText(end));
+    ? span('', keyText(start), ' ', span('muted small', t('prefix')))
+    : span('', rich('{0} up to {1}', keyText(start), keyText(end)));
 }
 
 /**
@@ -69,8 +75,8 @@ export function breadcrumbs(path, urlOf) {
       a({ href: urlOf(path.slice(0, index) + segment) }, keyText(segment, 32)),
     ]);
   return nav(
-    { class: 'breadcrumbs', 'aria-label': 'Path' },
-    a({ href: urlOf('') }, 'All keys'),
+    { class: 'breadcrumbs', 'aria-label': t('Path') },
+    a({ href: urlOf('') }, t('All keys')),
     segments.length > MAX_CRUMBS && '…',
     links,
   );

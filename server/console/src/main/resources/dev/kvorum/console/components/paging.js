@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import { formatCount } from '../data/format.js';
+import { rich, t } from '../language/language.js';
 import { textButton } from './controls.js';
 import { div, input, label, span } from './elements.js';
 
@@ -25,9 +26,9 @@ export function cursorPager(cursor, next) {
   }
   return div(
     'pager',
-    span('muted grow', `Page ${cursor.page + 1}`),
-    textButton('Previous', cursor.back, { disabled: cursor.page === 0 }),
-    textButton('Next', () => cursor.advance(next ?? ''), { disabled: !next }),
+    span('muted grow', t('Page {0}', cursor.page + 1)),
+    textButton(t('Previous'), cursor.back, { disabled: cursor.page === 0 }),
+    textButton(t('Next'), () => cursor.advance(next ?? ''), { disabled: !next }),
   );
 }
 
@@ -49,9 +50,9 @@ export function usePages(count) {
     count > 1 &&
     div(
       'pager',
-      label('row muted grow', 'Page', number, `of ${formatCount(count)}`),
-      textButton('Previous', () => setPage(page - 1), { disabled: page === 0 }),
-      textButton('Next', () => setPage(page + 1), { disabled: page === count - 1 }),
+      label('row muted grow', rich('Page {0} of {1}', number, formatCount(count))),
+      textButton(t('Previous'), () => setPage(page - 1), { disabled: page === 0 }),
+      textButton(t('Next'), () => setPage(page + 1), { disabled: page === count - 1 }),
     );
   return { page, pager };
 }

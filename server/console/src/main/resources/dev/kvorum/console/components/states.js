@@ -1,3 +1,4 @@
+import { rich, t } from '../language/language.js';
 import { refreshAll } from '../state/query.js';
 import { textButton } from './controls.js';
 import { div, fragment, p, span, strong } from './elements.js';
@@ -30,7 +31,7 @@ export function notice(tone, ...content) {
 
 export function skeleton() {
   return div(
-    { class: 'skeleton', role: 'status', 'aria-busy': true, 'aria-label': 'Loading' },
+    { class: 'skeleton', role: 'status', 'aria-busy': true, 'aria-label': t('Loading') },
     div(''),
     div(''),
     div(''),
@@ -45,12 +46,12 @@ export function skeleton() {
  */
 export function whenLoaded({ data, error }, show) {
   if (data !== undefined) {
-    return fragment(error && notice('warning', 'This may be out of date. ', error.message), show(data));
+    return fragment(error && notice('warning', rich('This may be out of date. {0}', error.message)), show(data));
   }
   return error
     ? div(
         { role: 'alert' },
-        emptyState('alert', 'Could not load this', error.message, textButton('Try again', refreshAll)),
+        emptyState('alert', t('Could not load this'), error.message, textButton(t('Try again'), refreshAll)),
       )
     : skeleton();
 }

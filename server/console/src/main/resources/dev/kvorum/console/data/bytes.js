@@ -39,7 +39,7 @@ export function encodeUtf8(text) {
  * Returns null if the bytes are not UTF-8. A byte order mark is kept.
  * @param {Bytes} bytes
  */
-function decodeUtf8(bytes) {
+export function decodeUtf8(bytes) {
   try {
     return strictDecoder.decode(toArray(bytes));
   } catch {
@@ -99,4 +99,18 @@ export function parseKey(text) {
  */
 export function shortKey(key, maxBytes = 200) {
   return escapeKey(key.slice(0, maxBytes)) + (key.length > maxBytes ? '…' : '');
+}
+
+/**
+ * The bytes as one word of a shell command.
+ * @param {Bytes} bytes
+ */
+export function shellWord(bytes) {
+  if (/^[\w/.:-]+$/.test(bytes)) {
+    return bytes;
+  }
+  const text = printable(bytes);
+  return encodeUtf8(text) === bytes
+    ? `'${text.replaceAll("'", "'\\''")}'`
+    : `$'${escapeKey(bytes).replaceAll("'", '\\x27')}'`;
 }

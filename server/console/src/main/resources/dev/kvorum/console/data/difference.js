@@ -1,5 +1,5 @@
 import { diffArrays } from 'diff';
-import { asText } from './bytes.js';
+import { decodeText } from './charsets.js';
 import { plural } from './format.js';
 import { HEX_ROW_BYTES, hexDump } from './hex.js';
 import { indentJson, isJsonDocument } from './json.js';
@@ -36,13 +36,21 @@ function commonEnds(x, y) {
   return { head, tail };
 }
 
+/** @satisfies {Record<string, (count: number) => string>} */
+const GAP_TEXTS = {
+  sameLines: (count) => plural(count, '{0} unchanged line', '{0} unchanged lines'),
+  moreLines: (count) => plural(count, '{0} more line', '{0} more lines'),
+  sameBytes: (count) => plural(count, '{0} unchanged byte', '{0} unchanged bytes'),
+  moreBytes: (count) => plural(count, '{0} more byte', '{0} more bytes'),
+};
+
 /**
  * @param {number} count
- * @param {string} noun
+ * @param {keyof typeof GAP_TEXTS} what is left out
  * @returns {DiffLine[]}
  */
-function gap(count, noun) {
-  return count > 0 ? [{ kind: 'gap', text: plural(count, noun) }] : [];
+function gap(count, what) {
+  return count > 0 ? [{ kind: 'gap', text: GAP_TEXTS[what](count) }] : [];
 }
 
 /**
@@ -55,11 +63,11 @@ function abridge(kind, texts) {
   if (kind === 'same' && texts.length > 3 * CONTEXT_LINES) {
     return [
       ...lines(texts.slice(0, CONTEXT_LINES)),
-      ...gap(texts.length - 2 * CONTEXT_LINES, 'unchanged line'),
+      ...gap(texts.length - 2 * CONTEXT_LINES, 'sameLines'),
       ...lines(texts.slice(-CONTEXT_LINES)),
     ];
   }
-  return [...lines(texts.slice(0, MAX_RUN_LINES)), ...gap(texts.length - MAX_RUN_LINES, `more ${kind} line`)];
+  return [...lines(texts.slice(0, MAX_RUN_LINES)), ...gap(texts.length - MAX_RUN_LINES, 'moreLines')];
 }
 
 /**
@@ -113,9 +121,9 @@ function compareBinary(before, after) {
   const { head } = commonEnds(before, after);
   const start = Math.max(0, Math.floor(head / HEX_ROW_BYTES) - CONTEXT_LINES) * HEX_ROW_BYTES;
   const end = start + (MAX_COMPARED_LINES / 10) * HEX_ROW_BYTES;
-  const rest = before.slice(end) === after.slice(end) ? 'unchanged byte' : 'more byte';
+  const rest = before.slice(end) === after.slice(end) ? 'sameBytes' : 'moreBytes';
   return [
-    ...gap(start, 'unchanged byte'),
+    ...gap(start, 'sameBytes'),
     ...compareLines(hexDump(before.slice(start, end)), hexDump(after.slice(start, end))),
     ...gap(Math.max(before.length, after.length) - end, rest),
   ];
@@ -141,9 +149,10 @@ export function compareTexts(before, after) {
  * @param {Bytes} after
  */
 export function compareValues(before, after) {
-  const oldText = asText(before);
-  const newText = asText(after);
-  if (oldText === null || newText === null) {
+  const oldText = decodeText(before)?.text;
+  const newText = decodeText(after)?.text;
+  // If only the encoding has changed, the texts are equal.
+  if (oldText === undefined || newText === undefined || oldText === newText) {
     return compareBinary(before, after);
   }
   if ([oldText, newText].every((text) => !text || isJsonDocument(text))) {
@@ -153,5 +162,9 @@ export function compareValues(before, after) {
       return compareTexts(oldJson, newJson);
     }
   }
-  return compareTexts(oldText, newText);
+  // Carriage returns are shown only if they can be part of the change.
+  const hasOnlyCrlf = [oldText, newText].every((text) => !/[\r\n]/.test(text.replaceAll('\r\n', '')));
+  return hasOnlyCrlf
+    ? compareTexts(oldText.replaceAll('\r', ''), newText.replaceAll('\r', ''))
+    : compareTexts(oldText, newText);
 }

@@ -1,3 +1,5 @@
+import { language, t } from '../language/language.js';
+
 /** @typedef {Api.Int64 | number} Amount */
 
 const BYTE_UNITS = ['B', 'kB', 'MB', 'GB', 'TB'];
@@ -27,10 +29,11 @@ export function formatCompact(value) {
 
 /**
  * @param {Amount | undefined} value
- * @param {string} noun
+ * @param {string} one the English message for a count of 1, such as `{0} key`
+ * @param {string} many the message for other counts. Chinese has only this form.
  */
-export function plural(value, noun, nouns = `${noun}s`) {
-  return `${formatCount(value)} ${amount(value) === 1 ? noun : nouns}`;
+export function plural(value, one, many) {
+  return t(amount(value) === 1 && language === 'en' ? one : many, formatCount(value));
 }
 
 /**
@@ -68,12 +71,14 @@ export function formatNanos(nanos) {
 export function formatSeconds(value) {
   const seconds = amount(value);
   if (seconds < 120) {
-    return `${formatCount(seconds)} s`;
+    return t('{0} s', formatCount(seconds));
   }
   if (seconds < 2 * 3600) {
-    return `${formatCount(seconds / 60)} min`;
+    return t('{0} min', formatCount(seconds / 60));
   }
-  return seconds < 2 * 86_400 ? `${formatCount(seconds / 3600)} h` : plural(seconds / 86_400, 'day');
+  return seconds < 2 * 86_400
+    ? t('{0} h', formatCount(seconds / 3600))
+    : plural(seconds / 86_400, '{0} day', '{0} days');
 }
 
 /** @param {number} fraction */
@@ -88,7 +93,10 @@ export function formatTime(millis) {
 
 /** @param {Amount} [millis] since 1970 */
 export function formatDate(millis) {
-  return new Date(amount(millis)).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'long' });
+  return new Date(amount(millis)).toLocaleString(language === 'zh' ? 'zh-CN' : 'en-GB', {
+    dateStyle: 'medium',
+    timeStyle: 'long',
+  });
 }
 
 /**

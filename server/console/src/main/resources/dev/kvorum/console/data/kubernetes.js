@@ -38,15 +38,10 @@ export function encryptionOf(value) {
 }
 
 /**
- * Labelled facts about a value that Kubernetes has stored as protobuf or encrypted. Null for any other value.
+ * The type and the name of an object that Kubernetes has stored as protobuf. Null for any other value.
  * @param {Bytes} value
- * @returns {Record<string, Bytes> | null}
  */
-export function describeKubernetes(value) {
-  const encryption = encryptionOf(value);
-  if (encryption) {
-    return { Kubernetes: 'Encrypted object', Provider: encryption.provider, 'Key name': encryption.keyName };
-  }
+export function identityOf(value) {
   if (!value.startsWith(PROTOBUF_MAGIC)) {
     return null;
   }
@@ -54,10 +49,10 @@ export function describeKubernetes(value) {
   const type = protoField(envelope, 1);
   const metadata = protoField(protoField(envelope, 2), 1);
   return {
-    'Kubernetes kind': protoField(type, 2) || 'Unknown',
-    'API version': protoField(type, 1),
-    Namespace: protoField(metadata, 3),
-    Name: protoField(metadata, 1),
+    kind: protoField(type, 2),
+    apiVersion: protoField(type, 1),
+    namespace: protoField(metadata, 3),
+    name: protoField(metadata, 1),
   };
 }
 

@@ -7,7 +7,7 @@ export function searchParams({ q, under, values, regex, case: matchCase }) {
 
 /**
  * The address of a key or a prefix, with the current search.
- * @param {{ key: Bytes } | { prefix: Bytes }} selection
+ * @param {{ key: Bytes, tab?: string } | { prefix: Bytes }} selection
  */
 export function selectionUrl(selection) {
   return pageUrl('keys', { ...selection, ...searchParams(route.value.params) });

@@ -2,13 +2,14 @@ import { asError } from '../client/gateway.js';
 import { watchRanges } from '../client/watch.js';
 import { fromBase64 } from '../data/bytes.js';
 import { amount } from '../data/format.js';
+import { t } from '../language/language.js';
 
-/** @typedef {{ key: Bytes, kind: 'Created' | 'Updated' | 'Deleted', revision: Api.Int64, millis: number }} Change */
+/** @typedef {{ key: Bytes, kind: 'created' | 'updated' | 'deleted', revision: Api.Int64, millis: number }} Change */
 
 /**
  * @typedef {object} Feed
  * @property {Change[]} changes
- * @property {'Connecting' | 'Live' | 'Sampling'} state
+ * @property {'connecting' | 'live' | 'sampling'} state
  * @property {number[]} starts for each range, the revision at which its next watch continues
  * @property {boolean} [hasGap] whether revisions were skipped
  * @property {Error} [error]
@@ -29,7 +30,7 @@ const MAX_CATCH_UP_REVISIONS = 10_000;
  * @returns {Change}
  */
 function toChange({ type, kv }) {
-  const kind = type === 'DELETE' ? 'Deleted' : kv.version === '1' ? 'Created' : 'Updated';
+  const kind = type === 'DELETE' ? 'deleted' : kv.version === '1' ? 'created' : 'updated';
   return { key: fromBase64(kv.key), kind, revision: kv.mod_revision, millis: Date.now() };
 }
 
@@ -59,7 +60,7 @@ export function followChanges(ranges, store) {
   let received = { events: 0, bytes: 0 };
   let timer = 0;
   let overloadedAt = -Infinity;
-  const connectedState = () => (performance.now() - overloadedAt < 2 * PAUSE_MILLIS ? 'Sampling' : 'Live');
+  const connectedState = () => (performance.now() - overloadedAt < 2 * PAUSE_MILLIS ? 'sampling' : 'live');
 
   /** @param {number} millis */
   function reconnectAfter(millis) {
@@ -100,12 +101,14 @@ export function followChanges(ranges, store) {
     controller = new AbortController();
     const { signal } = controller;
     timer = window.setTimeout(() => {
-      const error = new Error('The watch has no answer yet. If you use a proxy, turn off its buffering of responses.');
-      feed = { ...feed, state: 'Connecting', error };
+      const error = new Error(
+        t('The watch has no answer yet. If you use a proxy, turn off its buffering of responses.'),
+      );
+      feed = { ...feed, state: 'connecting', error };
     }, CONNECT_MILLIS);
     watchRanges(ranges, feed.starts, signal, onResponse).catch((/** @type {unknown} */ thrown) => {
       if (!signal.aborted) {
-        feed = { ...feed, state: 'Connecting', error: asError(thrown) };
+        feed = { ...feed, state: 'connecting', error: asError(thrown) };
         reconnectAfter(PAUSE_MILLIS);
       }
     });
@@ -113,7 +116,7 @@ export function followChanges(ranges, store) {
 
   const ticker = setInterval(() => {
     received = { events: 0, bytes: 0 };
-    if (feed.state === 'Sampling') {
+    if (feed.state === 'sampling') {
       feed = { ...feed, state: connectedState() };
     }
     store.set(feed);
@@ -121,7 +124,7 @@ export function followChanges(ranges, store) {
   connect();
   return () => {
     controller.abort();
-    store.set({ ...feed, state: 'Connecting' });
+    store.set({ ...feed, state: 'connecting' });
     clearInterval(ticker);
     clearTimeout(timer);
   };

@@ -3,6 +3,7 @@ import { bdi, div, fragment, span } from '../components/elements.js';
 import { usePages } from '../components/paging.js';
 import { INVISIBLE, encodeUtf8, printable } from '../data/bytes.js';
 import { HEX_ROW_BYTES, hexDump } from '../data/hex.js';
+import { t } from '../language/language.js';
 
 const HEX_PAGE_BYTES = 4096;
 const PAGE_LINES = 500;
@@ -78,7 +79,7 @@ export function TextView({ text, format }) {
     const show = format === 'json' ? colourJson : format === 'yaml' ? colourYaml : visibleText;
     return lines.map((line, index) => codeLine(firstLine + index, show(line)));
   }, [pages, page]);
-  return fragment(pager, codeBlock('Content', rows));
+  return fragment(pager, codeBlock(t('Content'), rows));
 }
 
 /** @param {{ value: Bytes }} props */
@@ -88,5 +89,5 @@ export function HexView({ value }) {
   const rows = hexDump(value.slice(start, start + HEX_PAGE_BYTES)).map((line, index) =>
     codeLine((start + index * HEX_ROW_BYTES).toString(16).padStart(6, '0'), line),
   );
-  return fragment(pager, codeBlock('Content', rows, 'hex'));
+  return fragment(pager, codeBlock(t('Content'), rows, 'hex'));
 }

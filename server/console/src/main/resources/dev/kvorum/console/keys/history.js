@@ -7,7 +7,9 @@ import { a, div, fragment, h3, li, nav, p, span, ul } from '../components/elemen
 import { badge } from '../components/layout.js';
 import { cursorPager, useCursor } from '../components/paging.js';
 import { emptyState, whenLoaded } from '../components/states.js';
+import { revisionTime } from '../components/time.js';
 import { formatBytes } from '../data/format.js';
+import { t } from '../language/language.js';
 import { useQuery } from '../state/query.js';
 import { urlWith } from '../state/route.js';
 import { confirmRevert } from './dialogs.js';
@@ -34,17 +36,16 @@ export function KeyHistory({ revision, ...props }) {
   /** @param {Api.Version} version */
   function item(version) {
     const note = version.is_deletion
-      ? badge('critical', 'Deleted')
+      ? badge('critical', t('Deleted'))
       : version.revision === props.current?.revision
-        ? badge('good', 'Current')
+        ? badge('good', t('Current'))
         : span('muted small', formatBytes(version.value_bytes));
     return li(
       { key: version.revision },
       a(
         { href: urlWith({ rev: version.revision }), 'aria-current': version.revision === selected },
-        version.revision,
-        ' ',
-        note,
+        span('row', span('grow', version.revision), note),
+        span('muted small', revisionTime(version.time)),
       ),
     );
   }
@@ -53,18 +54,18 @@ export function KeyHistory({ revision, ...props }) {
     if (!selected) {
       return emptyState(
         'clock',
-        'No history',
+        t('No history'),
         compacted
-          ? `The key has not existed since the compaction at revision ${compacted}.`
-          : 'The key has never existed.',
+          ? t('The key has not existed since the compaction at revision {0}.', compacted)
+          : t('The key has never existed.'),
       );
     }
     return div(
       'history',
       nav(
-        { class: 'versions', 'aria-label': 'Revisions' },
+        { class: 'versions', 'aria-label': t('Revisions') },
         ul('', versions.map(item)),
-        !more && compacted && p('muted small', `History before revision ${compacted} is compacted.`),
+        !more && compacted && p('muted small', t('History before revision {0} is compacted.', compacted)),
         cursorPager(cursor, more ? versions.at(-1)?.revision : undefined),
       ),
       div('stack', h(VersionView, { ...props, revision: selected })),
@@ -99,38 +100,43 @@ async function loadVersion(key, revision) {
 /** @param {HistoryProps & { revision: Api.Int64 }} props */
 function VersionView({ name, current, isEditable, revision }) {
   const query = useQuery(() => loadVersion(name, revision), [revision]);
-  const modes = { '': 'Change', current: 'Since then', value: 'Content' };
+  const modes = { '': t('Change'), current: t('Since then'), value: t('Content') };
   const mode = chosen('show', modes);
   return whenLoaded(query, (loaded) => {
     if (!loaded) {
       return emptyState(
         'clock',
-        `Nothing at revision ${revision}`,
-        'The key did not exist yet, or a compaction has removed that version.',
+        t('Nothing at revision {0}', revision),
+        t('The key did not exist yet, or a compaction has removed that version.'),
       );
     }
     const { version, before, after } = loaded;
-    const verb = !after ? 'Deleted' : after.version === '1' ? 'Created' : 'Updated';
+    const isUpdate = after && after.version !== '1';
+    const heading = !after
+      ? t('Deleted at revision {0}', version.revision)
+      : isUpdate
+        ? t('Updated at revision {0}', version.revision)
+        : t('Created at revision {0}', version.revision);
     const target = after ?? before;
     const [from, to] = mode === 'current' ? [after, current] : [before, after];
     return fragment(
       div(
         'row wrap',
-        h3('grow', `${verb} at revision ${version.revision}`),
+        h3('grow', heading),
         isEditable &&
           target &&
           target.revision !== current?.revision &&
           textButton(
-            after ? 'Revert to this version' : 'Restore the deleted value',
+            after ? t('Revert to this version') : t('Restore the deleted value'),
             () => confirmRevert(name, current, target),
             { icon: 'undo' },
           ),
       ),
-      choiceLinks('segments', 'Comparison', 'show', modes),
+      choiceLinks('segments', t('Comparison'), 'show', modes),
       mode === '' &&
-        verb === 'Updated' &&
+        isUpdate &&
         !before &&
-        p('muted', 'The version before is compacted, so this is the whole value.'),
+        p('muted', t('The version before is compacted, so this is the whole value.')),
       mode === 'value' && after
         ? h(ValueView, { name, value: after.value })
         : div('card', h(DiffView, { name, before: from?.value ?? '', after: to?.value ?? '' })),

@@ -8,21 +8,25 @@ import { fragment, h2, header } from '../components/elements.js';
 import { badge, facts } from '../components/layout.js';
 import { keyText, leaseLink } from '../components/names.js';
 import { emptyState, whenLoaded } from '../components/states.js';
+import { revisionTime } from '../components/time.js';
 import { asText, escapeKey } from '../data/bytes.js';
 import { formatBytes } from '../data/format.js';
 import { singleKey } from '../data/ranges.js';
+import { drafts, newDraft, setDraft } from '../editor/drafts.js';
+import { Editor } from '../editor/editor.js';
+import { t } from '../language/language.js';
 import { useAccess } from '../state/access.js';
 import { useQuery } from '../state/query.js';
 import { navigate, urlWith } from '../state/route.js';
 import { useStore } from '../state/store.js';
+import { copyButtons } from '../transfer/copy-dialog.js';
+import { selectionUrl } from './address.js';
 import { confirmDeleteKey } from './dialogs.js';
-import { drafts, newDraft, setDraft } from './drafts.js';
-import { Editor } from './editor.js';
 import { KeyHistory } from './history.js';
 import { shownSecret } from './objects.js';
 import { ValueView } from './value-view.js';
 
-const TABS = { '': 'Value', history: 'History' };
+const TABS = { '': t('Value'), history: t('History') };
 
 /** @typedef {{ latest?: Api.Version, entry: Entry | null }} KeyState */
 
@@ -34,14 +38,14 @@ const TABS = { '': 'Value', history: 'History' };
  */
 async function loadKey(key, known) {
   const latest = (await call('inspect/versions', { key: btoa(key), limit: 1 })).versions?.[0];
-  return known && known.latest?.revision === latest?.revision ? known : { latest, entry: await readEntry(key) };
+  return { latest, entry: known && known.latest?.revision === latest?.revision ? known.entry : await readEntry(key) };
 }
 
 /** @param {{ name: Bytes, params: Params }} props */
 export function KeyView(props) {
   return useAccess().canRead(singleKey(props.name))
     ? h(ReadableKey, props)
-    : emptyState('lock', 'No permission', 'Your roles do not let you read this key.');
+    : emptyState('lock', t('No permission'), t('Your roles do not let you read this key.'));
 }
 
 /** @param {{ name: Bytes, params: Params }} props */
@@ -84,9 +88,9 @@ function ReadableKey({ name, params }) {
     }
     return emptyState(
       'file',
-      'This key does not exist',
-      latest && `It was deleted at revision ${latest.revision}. See its history for earlier values.`,
-      isEditable && textButton('Create it', () => edit(null), { icon: 'plus' }),
+      t('This key does not exist'),
+      latest && t('It was deleted at revision {0}. See its history for earlier values.', latest.revision),
+      isEditable && textButton(t('Create it'), () => edit(null), { icon: 'plus' }),
     );
   }
 
@@ -95,24 +99,26 @@ function ReadableKey({ name, params }) {
       header(
         'detail-header',
         h2({ ref: heading, class: 'grow', tabIndex: -1 }, keyText(name, 400)),
-        copyButton('Copy the key', asText(name) ?? escapeKey(name)),
-        !isEditable && badge('neutral', 'Read-only'),
+        copyButton(t('Copy the key'), asText(name) ?? escapeKey(name)),
+        !isEditable && badge('neutral', t('Read-only')),
         isEditable &&
           entry &&
           !draft && [
-            textButton('Edit', () => edit(entry), { icon: 'edit' }),
-            textButton('Delete', () => confirmDeleteKey(name, entry), { icon: 'trash' }),
+            textButton(t('Edit'), () => edit(entry), { icon: 'edit' }),
+            copyButtons({ prefix: name, keys: [name] }, name, (key) => navigate(selectionUrl({ key })), true),
+            textButton(t('Delete'), () => confirmDeleteKey(name, entry), { icon: 'trash' }),
           ],
       ),
       entry &&
-        facts({
-          Size: formatBytes(entry.value.length),
-          Version: entry.version,
-          Modified: `Revision ${entry.revision}`,
-          Created: `Revision ${entry.created}`,
-          Lease: entry.lease ? leaseLink(entry.lease) : 'None',
-        }),
-      choiceLinks('tabs', 'Views of the key', 'tab', TABS),
+        facts([
+          [t('Modified'), revisionTime(latest?.time)],
+          [t('Revision'), entry.revision],
+          [t('Created at revision'), entry.created],
+          [t('Version'), entry.version],
+          [t('Size'), formatBytes(entry.value.length)],
+          [t('Lease'), entry.lease ? leaseLink(entry.lease) : t('None')],
+        ]),
+      choiceLinks('tabs', t('Views of the key'), 'tab', TABS),
       content({ entry, latest }),
     ),
   );

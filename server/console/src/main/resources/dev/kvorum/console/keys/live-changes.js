@@ -6,26 +6,28 @@ import { keyLink } from '../components/names.js';
 import { emptyState, notice } from '../components/states.js';
 import { dataTable } from '../components/table.js';
 import { formatTime } from '../data/format.js';
+import { rich, t } from '../language/language.js';
 import { tabVisible } from '../state/query.js';
 import { pageUrl } from '../state/route.js';
 import { Store, useStore } from '../state/store.js';
 import { followChanges } from './change-feed.js';
 
-/** @import { Feed } from './change-feed.js' */
+/** @import { Change, Feed } from './change-feed.js' */
 
-const TONES = /** @type {const} */ ({
-  Created: 'good',
-  Updated: 'accent',
-  Deleted: 'critical',
-  Connecting: 'neutral',
-  Live: 'good',
-  Sampling: 'warning',
-});
+/** @type {Record<Feed['state'] | Change['kind'], [Tone, string]>} */
+const LOOKS = {
+  created: ['good', t('Created')],
+  updated: ['accent', t('Updated')],
+  deleted: ['critical', t('Deleted')],
+  connecting: ['neutral', t('Connecting')],
+  live: ['good', t('Live')],
+  sampling: ['warning', t('Sampling')],
+};
 
 /** @param {{ ranges: KeyRange[] }} props */
 export function LiveChanges({ ranges }) {
   const store = useMemo(
-    () => new Store(/** @type {Feed} */ ({ changes: [], state: 'Connecting', starts: [] })),
+    () => new Store(/** @type {Feed} */ ({ changes: [], state: 'connecting', starts: [] })),
     [JSON.stringify(ranges)],
   );
   const [isPaused, setPaused] = useState(false);
@@ -34,25 +36,27 @@ export function LiveChanges({ ranges }) {
   useLayoutEffect(() => (isWatching ? followChanges(ranges, store) : undefined), [isWatching, store]);
   const { changes, state, hasGap, error } = useStore(store);
   const aside = [
-    isPaused ? statusDot('neutral', 'Paused') : statusDot(TONES[state], state),
-    textButton(isPaused ? 'Resume' : 'Pause', () => setPaused(!isPaused), { kind: 'quiet' }),
+    isPaused ? statusDot('neutral', t('Paused')) : statusDot(...LOOKS[state]),
+    textButton(isPaused ? t('Resume') : t('Pause'), () => setPaused(!isPaused), { kind: 'quiet' }),
   ];
   return card(
-    { title: 'Live changes', aside },
-    error && notice('warning', 'This list is not being updated. ', error.message),
-    hasGap && state !== 'Sampling' && notice('neutral', 'The watch has skipped revisions, so changes may be missing.'),
-    state === 'Sampling' &&
-      notice('neutral', 'There are too many changes to show all. Choose a longer prefix to see each one.'),
+    { title: t('Live changes'), aside },
+    error && notice('warning', rich('This list is not being updated. {0}', error.message)),
+    hasGap &&
+      state !== 'sampling' &&
+      notice('neutral', t('The watch has skipped revisions, so changes may be missing.')),
+    state === 'sampling' &&
+      notice('neutral', t('There are too many changes to show all. Choose a longer prefix to see each one.')),
     changes.length === 0
-      ? emptyState('activity', 'No changes yet', 'Puts and deletions appear here as they happen.')
+      ? emptyState('activity', t('No changes yet'), t('Puts and deletions appear here as they happen.'))
       : dataTable(
           changes,
           [
-            { title: 'Received', cell: (change) => span('muted', formatTime(change.millis)) },
-            { title: 'Change', cell: (change) => badge(TONES[change.kind], change.kind) },
-            { title: 'Key', kind: 'wide', cell: (change) => keyLink(change.key) },
+            { title: t('Received'), cell: (change) => span('muted', formatTime(change.millis)) },
+            { title: t('Change'), cell: (change) => badge(...LOOKS[change.kind]) },
+            { title: t('Key'), kind: 'wide', cell: (change) => keyLink(change.key) },
             {
-              title: 'Revision',
+              title: t('Revision'),
               kind: 'number',
               cell: ({ key, revision }) =>
                 a({ href: pageUrl('keys', { key, tab: 'history', rev: revision }) }, revision),

@@ -1,8 +1,10 @@
 import { useMemo } from 'preact/hooks';
 import { textButton } from '../components/controls.js';
-import { button } from '../components/elements.js';
-import { emptyState, notice } from '../components/states.js';
+import { button, fragment } from '../components/elements.js';
+import { emptyState, notice, skeleton } from '../components/states.js';
+import { FRAME_MAGIC, unframe } from '../data/compression.js';
 import { PROTOBUF_MAGIC, isSecret, kindOf } from '../data/kubernetes.js';
+import { t } from '../language/language.js';
 import { useQuery } from '../state/query.js';
 import { Store, useStore } from '../state/store.js';
 
@@ -10,6 +12,24 @@ import { Store, useStore } from '../state/store.js';
 export const shownSecret = new Store(/** @type {Bytes | null} */ (null));
 
 const managedFieldsShown = new Store(false);
+
+/**
+ * Shows values, with the object in place of each that Kubernetes has compressed.
+ * @param {Bytes[]} values
+ * @param {(plain: Bytes[]) => Children} show
+ */
+export function useDecompressed(values, show) {
+  const isFrame = (/** @type {Bytes} */ value) => value.startsWith(FRAME_MAGIC);
+  const { data } = useQuery(
+    () => Promise.all(values.map((value) => (isFrame(value) ? unframe(value) : value))),
+    values,
+  );
+  const plain = values.some(isFrame) ? data : values;
+  return fragment(
+    plain?.includes(null) && notice('warning', t('This compressed object is damaged, or has an unknown algorithm.')),
+    plain ? show(values.map((value, index) => plain[index] ?? value)) : skeleton(),
+  );
+}
 
 /**
  * Whether one of the values is a Secret, and whether the page must still hide it.
@@ -28,9 +48,9 @@ export function useSecret(key, values) {
 export function hiddenSecret(key) {
   return emptyState(
     'lock',
-    'The data is hidden',
-    'This is a Kubernetes Secret.',
-    textButton('Show the data', () => shownSecret.set(key)),
+    t('The data is hidden'),
+    t('This is a Kubernetes Secret.'),
+    textButton(t('Show the data'), () => shownSecret.set(key)),
   );
 }
 
@@ -66,11 +86,11 @@ export function useYaml(key, values) {
     isHidden,
     isLoading: isObject && !data && !error,
     warning: error
-      ? notice('warning', 'Could not load the schemas of Kubernetes. Reload the page to see YAML.')
-      : isUndecodable && notice('warning', 'This object is malformed, too deep or too large to show as YAML.'),
-    managedFieldsToggle: toggle('Managed fields', showsManagedFields, () =>
+      ? notice('warning', t('Could not load the schemas of Kubernetes. Reload the page to see YAML.'))
+      : isUndecodable && notice('warning', t('This object is malformed, too deep or too large to show as YAML.')),
+    managedFieldsToggle: toggle(t('Managed fields'), showsManagedFields, () =>
       managedFieldsShown.set(!showsManagedFields),
     ),
-    secretToggle: hasSecret && toggle('Show secret data', !isHidden, () => shownSecret.set(isHidden ? key : null)),
+    secretToggle: hasSecret && toggle(t('Show secret data'), !isHidden, () => shownSecret.set(isHidden ? key : null)),
   };
 }

@@ -5,12 +5,13 @@ import { div, fragment } from '../components/elements.js';
 import { pageHeader } from '../components/layout.js';
 import { breadcrumbs, keyLink } from '../components/names.js';
 import { notice } from '../components/states.js';
+import { drafts } from '../editor/drafts.js';
+import { t } from '../language/language.js';
 import { useAccess } from '../state/access.js';
 import { pageUrl } from '../state/route.js';
 import { useStore } from '../state/store.js';
 import { searchParams, selectionUrl } from './address.js';
 import { NewKeyDialog } from './dialogs.js';
-import { drafts } from './drafts.js';
 import { KeyView } from './key-view.js';
 import { PrefixView } from './prefix-view.js';
 import { SearchForm } from './search-form.js';
@@ -26,12 +27,12 @@ export function KeysPage({ params }) {
   const otherDrafts = [...useStore(drafts).keys()].filter((other) => other !== key);
   return fragment(
     pageHeader(
-      'Keys',
-      'Browse, search and edit the keys that you may read.',
+      t('Keys'),
+      t('Browse, search and edit the keys that you may read.'),
       (isRoot || writable.length > 0) &&
-        textButton('New key', () => openDialog(h(NewKeyDialog, { folder })), { icon: 'plus', kind: 'primary' }),
+        textButton(t('New key'), () => openDialog(h(NewKeyDialog, { folder })), { icon: 'plus', kind: 'primary' }),
     ),
-    otherDrafts.length > 0 && notice('accent', div('row wrap', 'Unsaved changes:', otherDrafts.map(keyLink))),
+    otherDrafts.length > 0 && notice('accent', div('row wrap', t('Unsaved changes:'), otherDrafts.map(keyLink))),
     div(
       'card browser',
       div(
@@ -44,7 +45,7 @@ export function KeysPage({ params }) {
       div(
         'browser-detail',
         (key || prefix) && breadcrumbs(folder, (parent) => selectionUrl({ prefix: parent })),
-        key ? h(KeyView, { key, name: key, params }) : h(PrefixView, { key: prefix, prefix }),
+        key ? h(KeyView, { key, name: key, params }) : h(PrefixView, { key: prefix, prefix, params }),
       ),
     ),
   );

@@ -4,6 +4,7 @@ import { submitHandler } from '../components/form.js';
 import { icon } from '../components/icon.js';
 import { keyText } from '../components/names.js';
 import { encodeUtf8, printable } from '../data/bytes.js';
+import { rich, t } from '../language/language.js';
 import { refreshAll } from '../state/query.js';
 import { navigate, urlWith } from '../state/route.js';
 
@@ -15,7 +16,7 @@ export function SearchForm({ params, folder }) {
   useEffect(() => {
     /** @param {KeyboardEvent} event */
     function focusOnSlash(event) {
-      if (event.key === '/' && !document.activeElement?.closest('input, textarea, dialog')) {
+      if (event.key === '/' && !document.activeElement?.closest('input, textarea, .code-editor, dialog')) {
         event.preventDefault();
         ref.current?.focus();
       }
@@ -51,7 +52,7 @@ export function SearchForm({ params, folder }) {
     );
 
   const scope = params.under ?? folder;
-  const title = params.values ? 'Search values' : 'Search keys';
+  const title = params.values ? t('Search values') : t('Search keys');
   return form(
     {
       class: 'search',
@@ -74,10 +75,10 @@ export function SearchForm({ params, folder }) {
     ),
     div(
       'chips',
-      toggle('Values', 'values'),
-      toggle('Regex', 'regex'),
-      toggle('Match case', 'case'),
-      (text || params.under) && scope && toggle(['Only in ', keyText(scope)], 'under', scope),
+      toggle(t('Values'), 'values'),
+      toggle(t('Regex'), 'regex'),
+      toggle(t('Match case'), 'case'),
+      (text || params.under) && scope && toggle(rich('Only in {0}', keyText(scope)), 'under', scope),
     ),
   );
 }

@@ -1,11 +1,13 @@
 import { call } from '../client/gateway.js';
 import { a, div, fragment, li, mark, p, span, ul } from '../components/elements.js';
+import { badge } from '../components/layout.js';
 import { keyText } from '../components/names.js';
 import { cursorPager, useCursor } from '../components/paging.js';
 import { emptyState, whenLoaded } from '../components/states.js';
 import { escapeKey, fromBase64, parseKey, printable, shortKey } from '../data/bytes.js';
 import { amount, formatCount, plural } from '../data/format.js';
 import { isSecretKey } from '../data/kubernetes.js';
+import { t } from '../language/language.js';
 import { useQuery } from '../state/query.js';
 import { selectionUrl } from './address.js';
 
@@ -27,6 +29,7 @@ async function searchPage(params, start, signal) {
     is_regex: Boolean(params.regex),
     ignore_case: !params.case,
     in_values: Boolean(params.values),
+    include_deleted: true,
   };
   const deadline = performance.now() + PAGE_MILLIS;
   const page = { matches: /** @type {Api.Match[]} */ ([]), next: start, searched: 0, total: 0 };
@@ -66,12 +69,13 @@ function highlighted(bytes, { match_start: start = 0, match_end: end = 0 }) {
 function result(match, params) {
   const key = fromBase64(match.key);
   const excerpt = isSecretKey(key)
-    ? 'Hidden, because this can be a Kubernetes Secret'
+    ? t('Hidden, because this can be a Kubernetes Secret')
     : highlighted(fromBase64(match.excerpt).replace(/[\t\r\n]/g, ' '), match);
   return li(
     '',
     a(
-      { href: selectionUrl({ key }), 'aria-current': key === params.key },
+      { href: selectionUrl({ key, tab: match.is_deleted ? 'history' : '' }), 'aria-current': key === params.key },
+      match.is_deleted && [badge('critical', t('Deleted')), ' '],
       params.values ? [keyText(key), div('muted', excerpt)] : highlighted(key, match),
     ),
   );
@@ -85,16 +89,25 @@ export function SearchResults({ params }) {
     fragment(
       p(
         { class: 'result-count muted small', role: 'status' },
-        `${plural(matches.length, 'match', 'matches')} in `,
-        searched < total && `${formatCount(searched)} of `,
-        plural(total, 'key'),
+        searched < total
+          ? t(
+              '{0} in {1} of {2}',
+              plural(matches.length, '{0} match', '{0} matches'),
+              formatCount(searched),
+              plural(total, '{0} key', '{0} keys'),
+            )
+          : t('{0} in {1}', plural(matches.length, '{0} match', '{0} matches'), plural(total, '{0} key', '{0} keys')),
       ),
       matches.length > 0
         ? ul(
             'results',
             matches.map((match) => result(match, params)),
           )
-        : emptyState('search', 'No matches', next ? 'The next page searches further keys.' : 'Try another pattern.'),
+        : emptyState(
+            'search',
+            t('No matches'),
+            next ? t('The next page searches further keys.') : t('Try another pattern.'),
+          ),
       cursorPager(cursor, next),
     ),
   );

@@ -7,6 +7,7 @@ import { keyText } from '../components/names.js';
 import { useCursor } from '../components/paging.js';
 import { fromBase64 } from '../data/bytes.js';
 import { formatCompact } from '../data/format.js';
+import { t } from '../language/language.js';
 import { useQuery } from '../state/query.js';
 import { navigate } from '../state/route.js';
 import { selectionUrl } from './address.js';
@@ -71,12 +72,12 @@ export function TreeLevel({ prefix, depth, tree }) {
   }
 
   if (!data || (!data.children && !start && !data.next)) {
-    const text = error?.message ?? (data ? 'No keys' : 'Loading…');
+    const text = error?.message ?? (data ? t('No keys') : t('Loading…'));
     return h(TreeRow, { tree, depth }, span('twisty'), span({ class: 'muted', 'aria-busy': !data && !error }, text));
   }
   const { children = [], next } = data;
   return fragment(
-    start && pageRow('up', cursor.page === 1 ? 'First page' : 'Back', cursor.back),
+    start && pageRow('up', cursor.page === 1 ? t('First page') : t('Back'), cursor.back),
     children.map((child, index) =>
       h(TreeNode, {
         key: `${child.key}:${String(child.is_prefix)}`,
@@ -87,7 +88,7 @@ export function TreeLevel({ prefix, depth, tree }) {
         takesFocus: hasPaged && index === 0,
       }),
     ),
-    next && pageRow('down', 'Next page', () => cursor.advance(next)),
+    next && pageRow('down', t('Next page'), () => cursor.advance(next)),
   );
 }
 
@@ -103,7 +104,7 @@ function TreeNode({ child, prefix, depth, tree, takesFocus }) {
   const row = { tree, depth, isSelected, takesFocus };
   const name = span(
     'grow clip',
-    path === prefix ? span('muted', '(the prefix itself)') : keyText(path.slice(prefix.length)),
+    path === prefix ? span('muted', t('(the prefix itself)')) : keyText(path.slice(prefix.length)),
   );
   if (!isPrefix) {
     return h(

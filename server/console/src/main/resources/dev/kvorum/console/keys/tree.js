@@ -1,6 +1,7 @@
 import { h } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { div } from '../components/elements.js';
+import { t } from '../language/language.js';
 import { TreeLevel } from './tree-level.js';
 
 /** @import { TreeSelection } from './tree-row.js' */
@@ -59,7 +60,7 @@ export function KeyTree({ selection }) {
       class: 'tree',
       role: 'tree',
       tabIndex: 0,
-      'aria-label': 'Keys',
+      'aria-label': t('Keys'),
       'aria-activedescendant': activeId || undefined,
       onKeyDown,
       onFocus,

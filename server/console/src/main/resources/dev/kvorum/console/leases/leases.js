@@ -9,6 +9,7 @@ import { emptyState, whenLoaded } from '../components/states.js';
 import { dataTable } from '../components/table.js';
 import { fromBase64 } from '../data/bytes.js';
 import { amount, formatCount, formatSeconds, plural } from '../data/format.js';
+import { t } from '../language/language.js';
 import { useQuery } from '../state/query.js';
 import { pageUrl } from '../state/route.js';
 import { RevokeButton } from './revoke.js';
@@ -20,7 +21,7 @@ const POLL_MILLIS = 2000;
 
 /** @param {Api.Lease} lease */
 function timeLeft({ remaining_seconds: seconds }) {
-  return amount(seconds) < 0 ? 'Unknown' : formatSeconds(seconds);
+  return amount(seconds) < 0 ? t('Unknown') : formatSeconds(seconds);
 }
 
 export function LeaseList() {
@@ -34,14 +35,14 @@ export function LeaseList() {
   const columns = [
     { title: 'ID', cell: (lease) => leaseLink(lease.id) },
     {
-      title: 'First key',
+      title: t('First key'),
       kind: 'wide',
       cell: ({ keys }) => (keys ? keyLink(fromBase64(keys[0])) : span('muted', '–')),
     },
-    { title: 'Keys', kind: 'number', cell: (lease) => formatCount(lease.key_count) },
+    { title: t('Keys'), kind: 'number', cell: (lease) => formatCount(lease.key_count) },
     { title: 'TTL', kind: 'number', cell: (lease) => formatSeconds(lease.granted_seconds) },
     {
-      title: 'Time left',
+      title: t('Time left'),
       cell: (lease) =>
         span(
           'status',
@@ -49,14 +50,14 @@ export function LeaseList() {
           timeLeft(lease),
         ),
     },
-    { title: 'Actions', kind: 'actions', cell: (lease) => h(RevokeButton, { lease }) },
+    { title: t('Actions'), kind: 'actions', cell: (lease) => h(RevokeButton, { lease }) },
   ];
   return whenLoaded(query, ({ leases, next, total }) =>
     card(
-      { title: plural(total, 'lease') },
+      { title: plural(total, '{0} lease', '{0} leases') },
       leases
         ? dataTable(leases, columns, (lease) => ({ key: lease.id }))
-        : emptyState('clock', 'No leases', 'Leases whose keys you may read appear here.'),
+        : emptyState('clock', t('No leases'), t('Leases whose keys you may read appear here.')),
       cursorPager(cursor, next),
     ),
   );
@@ -75,8 +76,8 @@ export function LeaseDetail({ id }) {
     div(
       'row',
       nav(
-        { class: 'breadcrumbs grow', 'aria-label': 'Path' },
-        a({ href: pageUrl('leases') }, 'All leases'),
+        { class: 'breadcrumbs grow', 'aria-label': t('Path') },
+        a({ href: pageUrl('leases') }, t('All leases')),
         icon('right'),
         leaseLink(id),
       ),
@@ -89,15 +90,15 @@ export function LeaseDetail({ id }) {
         fragment(
           dl(
             'stats',
-            stat('Time left', timeLeft(lease)),
+            stat(t('Time left'), timeLeft(lease)),
             stat('TTL', formatSeconds(lease.granted_seconds)),
-            stat('Keys', formatCount(lease.key_count)),
+            stat(t('Keys'), formatCount(lease.key_count)),
           ),
           div(
             'card',
             lease.keys
-              ? dataTable(lease.keys, [{ title: 'Key', kind: 'wide', cell: (key) => keyLink(fromBase64(key)) }])
-              : emptyState('key', 'No keys', 'No key is attached to this lease.'),
+              ? dataTable(lease.keys, [{ title: t('Key'), kind: 'wide', cell: (key) => keyLink(fromBase64(key)) }])
+              : emptyState('key', t('No keys'), t('No key is attached to this lease.')),
             cursorPager(cursor, next),
           ),
         ),

@@ -12,6 +12,7 @@ import { dataTable } from '../components/table.js';
 import { fromBase64 } from '../data/bytes.js';
 import { amount, formatCount, plural } from '../data/format.js';
 import { singleKey } from '../data/ranges.js';
+import { rich, t } from '../language/language.js';
 import { useAccess } from '../state/access.js';
 import { useQuery } from '../state/query.js';
 
@@ -30,10 +31,10 @@ export function LockList({ prefix }) {
           'card',
           emptyState(
             'lock',
-            'No locks or elections',
+            t('No locks or elections'),
             next
-              ? 'The next page examines further keys.'
-              : 'Locks that you may read appear here, with their holders and waiters.',
+              ? t('The next page examines further keys.')
+              : t('Locks that you may read appear here, with their holders and waiters.'),
           ),
         ),
       cursorPager(cursor, next),
@@ -45,22 +46,23 @@ export function LockList({ prefix }) {
 function confirmRelease({ key, create_revision: created }) {
   async function onSubmit() {
     if (!(await deleteIfNoneCreated({ key }, created))) {
-      throw new Error('The client has asked for the lock again in the meantime, so nothing was deleted.');
+      throw new Error(t('The client has asked for the lock again in the meantime, so nothing was deleted.'));
     }
   }
   ask(
     {
-      title: 'Release the lock and delete 1 key?',
-      action: 'Release',
+      title: t('Release the lock and delete 1 key?'),
+      action: t('Release'),
       destroys: true,
-      done: 'Released the lock',
+      done: t('Released the lock'),
       onSubmit,
     },
     p('callout', keyText(fromBase64(key))),
     notice(
       'warning',
-      'The next waiter takes over at once. ',
-      'A holder that is still running may not notice, and both may then work at the same time.',
+      t(
+        'The next waiter takes over at once. A holder that is still running may not notice, and both may then work at the same time.',
+      ),
     ),
   );
 }
@@ -78,33 +80,33 @@ function LockCard({ lock }) {
   const title = span(
     'row',
     span('clip', keyText(fromBase64(lock.name))),
-    badge('neutral', isElection ? 'Election' : 'Lock'),
+    badge('neutral', isElection ? t('Election') : t('Lock')),
   );
   const aside = [
-    `${formatCount(amount(lock.waiter_count) - amount(lock.sharing_count))} waiting`,
+    t('{0} waiting', formatCount(amount(lock.waiter_count) - amount(lock.sharing_count))),
     holder &&
       !lock.is_truncated &&
       canEdit(singleKey(fromBase64(holder.key))) &&
-      textButton('Release', () => confirmRelease(holder)),
+      textButton(t('Release'), () => confirmRelease(holder)),
   ];
   return card(
     { title, aside },
-    blocker && notice('neutral', 'All contenders wait for ', keyLink(fromBase64(blocker.key))),
+    blocker && notice('neutral', rich('All contenders wait for {0}', keyLink(fromBase64(blocker.key)))),
     dataTable(rows, [
       {
-        title: 'State',
+        title: t('State'),
         cell: ({ place }) =>
-          place > 0 ? badge('neutral', `Waiter ${place}`) : badge('good', isElection ? 'Leader' : 'Holder'),
+          place > 0 ? badge('neutral', t('Waiter {0}', place)) : badge('good', isElection ? t('Leader') : t('Holder')),
       },
-      { title: 'Lease', cell: ({ lease }) => lease && leaseLink(lease) },
+      { title: t('Lease'), cell: ({ lease }) => lease && leaseLink(lease) },
       {
-        title: isElection ? 'Value' : 'Key',
+        title: isElection ? t('Value') : t('Key'),
         kind: 'wide',
         cell: ({ key, value }) => keyText(fromBase64(isElection ? value : key)),
       },
-      { title: 'Client', cell: (row) => (row.client || row.user ? clientText(row) : span('muted', 'Unknown')) },
-      { title: 'Since revision', kind: 'number', cell: (row) => row.create_revision },
+      { title: t('Client'), cell: (row) => (row.client || row.user ? clientText(row) : span('muted', t('Unknown'))) },
+      { title: t('Since revision'), kind: 'number', cell: (row) => row.create_revision },
     ]),
-    unlisted > 0 && p('card-note', `And ${plural(unlisted, 'more waiter')}.`),
+    unlisted > 0 && p('card-note', t('And {0}.', plural(unlisted, '{0} more waiter', '{0} more waiters'))),
   );
 }

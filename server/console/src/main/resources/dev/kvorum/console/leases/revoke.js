@@ -8,6 +8,7 @@ import { keyText } from '../components/names.js';
 import { fromBase64 } from '../data/bytes.js';
 import { amount, formatCount, formatId, plural } from '../data/format.js';
 import { singleKey } from '../data/ranges.js';
+import { rich, t } from '../language/language.js';
 import { useAccess } from '../state/access.js';
 import { navigate, pageUrl, route } from '../state/route.js';
 
@@ -17,7 +18,7 @@ const SHOWN_KEYS = 5;
 export function RevokeButton({ lease }) {
   const { canEdit } = useAccess();
   const isAllowed = (lease.keys ?? []).every((key) => canEdit(singleKey(fromBase64(key))));
-  return isAllowed && textButton('Revoke', () => openDialog(h(RevokeDialog, { seen: lease })));
+  return isAllowed && textButton(t('Revoke'), () => openDialog(h(RevokeDialog, { seen: lease })));
 }
 
 /** @param {{ seen: Api.Lease }} props */
@@ -31,7 +32,7 @@ function RevokeDialog({ seen }) {
     const latest = (await call('inspect/leases', { id: lease.id, limit: SHOWN_KEYS })).leases?.[0];
     if (latest && amount(latest.key_count) > count) {
       setLease(latest);
-      throw new Error('The lease has more keys now, so it was not revoked. Check the new count.');
+      throw new Error(t('The lease has more keys now, so it was not revoked. Check the new count.'));
     }
     await call('lease/revoke', { ID: lease.id });
     await leaveFor(pageUrl('leases'));
@@ -40,18 +41,18 @@ function RevokeDialog({ seen }) {
   return h(
     FormDialog,
     {
-      title: `Revoke the lease and delete ${plural(count, 'key')}?`,
-      action: 'Revoke',
+      title: t('Revoke the lease and delete {0}?', plural(count, '{0} key', '{0} keys')),
+      action: t('Revoke'),
       destroys: true,
-      done: 'Revoked the lease',
+      done: t('Revoked the lease'),
       onSubmit,
     },
-    p('', 'The client of lease ', code('', formatId(lease.id)), ' loses its keys and its locks.'),
+    p('', rich('The client of lease {0} loses its keys and its locks.', code('', formatId(lease.id)))),
     keys.length > 0 &&
       ul(
         'callout',
         keys.map((key) => li('clip', keyText(fromBase64(key)))),
-        count > keys.length && li('muted', `and ${formatCount(count - keys.length)} more`),
+        count > keys.length && li('muted', t('and {0} more', formatCount(count - keys.length))),
       ),
   );
 }

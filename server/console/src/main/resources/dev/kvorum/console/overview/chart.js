@@ -4,6 +4,7 @@ import { div, h3, section, span, strong } from '../components/elements.js';
 import { legend } from '../components/layout.js';
 import { useSize } from '../components/size.js';
 import { amount, formatTime } from '../data/format.js';
+import { t } from '../language/language.js';
 import { useStore } from '../state/store.js';
 import { theme } from '../state/theme.js';
 
@@ -102,6 +103,6 @@ export function Chart({ spec, samples }) {
     'card chart',
     div('row', h3('grow', spec.title), hovered !== null && span('muted small', formatTime(shown.time_millis))),
     legend(figures),
-    div({ ref, class: 'plot', role: 'img', 'aria-label': `${spec.title} over time` }),
+    div({ ref, class: 'plot', role: 'img', 'aria-label': t('{0} over time', spec.title) }),
   );
 }

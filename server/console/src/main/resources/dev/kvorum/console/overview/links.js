@@ -2,6 +2,7 @@ import { p, strong } from '../components/elements.js';
 import { badge, card } from '../components/layout.js';
 import { dataTable } from '../components/table.js';
 import { formatNanos } from '../data/format.js';
+import { t } from '../language/language.js';
 import { linkBetween, memberName, membersByName } from '../state/cluster.js';
 
 /** @import { Column } from '../components/table.js' */
@@ -9,12 +10,12 @@ import { linkBetween, memberName, membersByName } from '../state/cluster.js';
 /** @param {Api.Link | undefined} link */
 function linkCell(link) {
   if (!link) {
-    return 'Unknown';
+    return t('Unknown');
   }
   if (link.state) {
-    return link.state === 'CUT' ? badge('critical', 'Cut') : badge('neutral', 'Down');
+    return link.state === 'CUT' ? badge('critical', t('Cut')) : badge('neutral', t('Down'));
   }
-  return link.round_trip_nanos ? formatNanos(link.round_trip_nanos) : 'Up';
+  return link.round_trip_nanos ? formatNanos(link.round_trip_nanos) : t('Up');
 }
 
 /**
@@ -33,11 +34,12 @@ export function linksCard(report) {
     cell: (from) => (from === to ? '–' : linkCell(linkBetween(report, from.id, to.id))),
   }));
   return card(
-    { title: 'Links', aside: 'Round trips' },
+    { title: t('Links'), aside: t('Round trips') },
     dataTable(members, [
-      { title: 'Member', kind: 'wide', cell: (member) => strong('', memberName(report, member.id)) },
+      { title: t('Member'), kind: 'wide', cell: (member) => strong('', memberName(report, member.id)) },
       ...columns,
     ]),
-    report.why_leader && p('card-note', `Why ${memberName(report, report.leader_id)} leads: ${report.why_leader}`),
+    report.why_leader &&
+      p('card-note', t('Why {0} leads: {1}', memberName(report, report.leader_id), report.why_leader)),
   );
 }

@@ -2,7 +2,8 @@ import { h } from 'preact';
 import { div, section, strong } from '../components/elements.js';
 import { badge, statusDot } from '../components/layout.js';
 import { dataTable } from '../components/table.js';
-import { capitalize, formatBytes, formatId, formatNanos, plural } from '../data/format.js';
+import { formatBytes, formatId, formatNanos, plural } from '../data/format.js';
+import { t } from '../language/language.js';
 import { healthOf, linkBetween, memberName, membersByName } from '../state/cluster.js';
 
 /** @import { Column } from '../components/table.js' */
@@ -13,6 +14,12 @@ const ROLE_TONES = /** @type {const} */ ({
   learner: 'neutral',
   unreachable: 'critical',
 });
+const ROLE_NAMES = {
+  leader: t('Leader'),
+  follower: t('Follower'),
+  learner: t('Learner'),
+  unreachable: t('Unreachable'),
+};
 const RING_RADIUS = 58;
 
 /** @param {Api.Member} member */
@@ -30,11 +37,11 @@ function roleOf({ is_reachable: isReachable, role }) {
  */
 function conditionOf(report, member) {
   if (!member.is_reachable || member.is_damaged) {
-    return { tone: 'critical', text: member.is_damaged ? 'Damaged' : 'Down' };
+    return { tone: 'critical', text: member.is_damaged ? t('Damaged') : t('Down') };
   }
   const findings = report.findings?.filter((finding) => finding.member_id === member.id);
   const health = healthOf({ data: { ...report, findings } });
-  return health.tone === 'good' && !member.has_details ? { tone: 'neutral', text: 'Reachable' } : health;
+  return health.tone === 'good' && !member.has_details ? { tone: 'neutral', text: t('Reachable') } : health;
 }
 
 /**
@@ -89,38 +96,38 @@ export function membersCard(report) {
   /** @type {Column<Api.Member>[]} */
   const columns = [
     {
-      title: 'Member',
+      title: t('Member'),
       kind: 'wide',
       cell: (member) => [
         strong(
-          { title: `ID ${formatId(member.id)}, version ${member.version ?? 'unknown'}` },
+          { title: t('ID {0}, version {1}', formatId(member.id), member.version ?? '?') },
           memberName(report, member.id),
         ),
-        div('muted small clip', member.client_urls?.[0] ?? 'Not started'),
+        div('muted small clip', member.client_urls?.[0] ?? t('Not started')),
         member.release && div('muted small clip', `Kvorum ${member.release}`),
       ],
     },
     {
-      title: 'Role',
+      title: t('Role'),
       cell: (member) =>
-        badge(ROLE_TONES[roleOf(member)], member.is_read_replica ? 'Read replica' : capitalize(roleOf(member))),
+        badge(ROLE_TONES[roleOf(member)], member.is_read_replica ? t('Read replica') : ROLE_NAMES[roleOf(member)]),
     },
     {
-      title: 'Health',
+      title: t('Health'),
       cell: (member) => {
         const { tone, text } = conditionOf(report, member);
         return statusDot(tone, text);
       },
     },
     ...(report.members?.some((member) => member.leader_priority)
-      ? [detail('Priority', (member) => member.leader_priority ?? '0')]
+      ? [detail(t('Priority'), (member) => member.leader_priority ?? '0')]
       : []),
-    detail('Lag', (member) => plural(member.lag_entries, 'entry', 'entries')),
-    detail('Disk sync', (member) => (member.sync_nanos ? formatNanos(member.sync_nanos) : '–')),
-    detail('File size', (member) => formatBytes(member.db_bytes)),
+    detail(t('Lag'), (member) => plural(member.lag_entries, '{0} entry', '{0} entries')),
+    detail(t('Disk sync'), (member) => (member.sync_nanos ? formatNanos(member.sync_nanos) : '–')),
+    detail(t('File size'), (member) => formatBytes(member.db_bytes)),
   ];
   return section(
-    { class: 'card members', 'aria-label': 'Members' },
+    { class: 'card members', 'aria-label': t('Members') },
     diagram(report),
     dataTable(membersByName(report), columns, (member) => ({
       key: member.id,

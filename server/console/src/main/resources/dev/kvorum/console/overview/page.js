@@ -4,6 +4,7 @@ import { a, div, dl, fragment } from '../components/elements.js';
 import { pageHeader, stat, statusDot } from '../components/layout.js';
 import { emptyState, whenLoaded } from '../components/states.js';
 import { amount, formatCount, parseId, plural } from '../data/format.js';
+import { t } from '../language/language.js';
 import { databaseStat } from '../space/quota.js';
 import { useAccess } from '../state/access.js';
 import { healthOf, memberName, membersByName, ownMember, useReport } from '../state/cluster.js';
@@ -20,7 +21,7 @@ export function OverviewPage({ params }) {
   const { isRoot } = useAccess();
   const health = healthOf(query);
   return fragment(
-    pageHeader('Overview', 'The health and the load of the cluster.'),
+    pageHeader(t('Overview'), t('The health and the load of the cluster.')),
     query.error
       ? unknownHealth(query.error, query.data)
       : whenLoaded(query, (report) =>
@@ -28,16 +29,18 @@ export function OverviewPage({ params }) {
             dl(
               'stats',
               stat(
-                'Health',
+                t('Health'),
                 statusDot(health.tone, health.text),
-                report.leader_id ? `${memberName(report, report.leader_id)} is the leader` : 'Writes are not possible',
+                report.leader_id
+                  ? t('{0} is the leader', memberName(report, report.leader_id))
+                  : t('Writes are not possible'),
               ),
               toleranceStat(report),
               replicasStat(report),
               stat(
-                isRoot ? 'Keys' : 'Keys you may read',
+                isRoot ? t('Keys') : t('Keys you may read'),
                 usage.data ? formatCount(usage.data.total?.keys) : '–',
-                `At revision ${report.header.revision ?? '0'}`,
+                t('At revision {0}', report.header.revision ?? '0'),
               ),
               databaseStat(ownMember(report)),
             ),
@@ -55,9 +58,9 @@ function toleranceStat({ members = [], failures_tolerated: tolerated = 0 }) {
   const voters = members.filter((member) => member.role !== 'LEARNER');
   const reachable = voters.filter((member) => member.is_reachable);
   return stat(
-    'May still fail',
-    tolerated < 0 ? 'No quorum' : plural(tolerated, 'member'),
-    `${reachable.length} of ${plural(voters.length, 'voter')} reachable`,
+    t('May still fail'),
+    tolerated < 0 ? t('No quorum') : plural(tolerated, '{0} member', '{0} members'),
+    t('{0} of {1} reachable', reachable.length, plural(voters.length, '{0} voter', '{0} voters')),
   );
 }
 
@@ -75,9 +78,9 @@ function replicasStat(report) {
   const name = memberName(report, best.id);
   const lag = Math.max(0, amount(leader?.revision) - amount(best.revision));
   return stat(
-    'Best read replica',
-    leader ? plural(lag, 'revision') : '–',
-    leader ? `Lag of ${name} behind the leader` : `${name} is at revision ${best.revision ?? '0'}`,
+    t('Best read replica'),
+    leader ? plural(lag, '{0} revision', '{0} revisions') : '–',
+    leader ? t('Lag of {0} behind the leader', name) : t('{0} is at revision {1}', name, best.revision ?? '0'),
   );
 }
 
@@ -90,10 +93,10 @@ function unknownHealth(error, lastReport) {
   const others = membersByName(lastReport).filter((member) => member !== ownMember(lastReport));
   const links = others.map(({ id, client_urls: urls }) => {
     const url = urls?.find((candidate) => /^https?:\/\//.test(candidate));
-    return url && a({ class: 'button', href: `${url}/ui/` }, `Try ${memberName(lastReport, id)}`);
+    return url && a({ class: 'button', href: `${url}/ui/` }, t('Try {0}', memberName(lastReport, id)));
   });
   return div(
     { class: 'card', role: 'alert' },
-    emptyState('alert', 'The health is unknown', error.message, div('row wrap', links)),
+    emptyState('alert', t('The health is unknown'), error.message, div('row wrap', links)),
   );
 }

@@ -6,7 +6,8 @@ import { div, fragment, main, strong } from '../components/elements.js';
 import { pageHeader } from '../components/layout.js';
 import { emptyState, notice } from '../components/states.js';
 import { Toast } from '../components/toast.js';
-import { keepDraftsOf } from '../keys/drafts.js';
+import { keepDraftsOf } from '../editor/drafts.js';
+import { t } from '../language/language.js';
 import { useAccess } from '../state/access.js';
 import { ReportContext } from '../state/cluster.js';
 import { useQuery } from '../state/query.js';
@@ -42,8 +43,8 @@ export function Shell({ onSignIn, onSignOut }) {
         lacksLeader &&
           notice(
             'critical',
-            strong('', 'This member has no leader. '),
-            'You see its own copy of the data, which may be out of date. Changes are not possible.',
+            strong('', t('This member has no leader.'), ' '),
+            t('You see its own copy of the data, which may be out of date. Changes are not possible.'),
           ),
         h(CurrentPage, { key: page, path: page, params }),
       ),
@@ -57,7 +58,7 @@ export function Shell({ onSignIn, onSignOut }) {
 function CurrentPage({ path, params }) {
   const { isRoot } = useAccess();
   const page = PAGES.find((candidate) => candidate.path === path);
-  const title = page?.title ?? 'Not found';
+  const title = page?.title ?? t('Not found');
   useLayoutEffect(() => {
     document.title = `${title} · Kvorum`;
   }, [title]);
@@ -65,7 +66,7 @@ function CurrentPage({ path, params }) {
     return h(page.component, { params });
   }
   const reason = page
-    ? emptyState('lock', 'This page needs the root role', 'It shows data about all keys and all users.')
-    : emptyState('search', 'There is no such page', 'Check the address, or choose a page from the menu.');
+    ? emptyState('lock', t('This page needs the root role'), t('It shows data about all keys and all users.'))
+    : emptyState('search', t('There is no such page'), t('Check the address, or choose a page from the menu.'));
   return fragment(pageHeader(title, null), div('card', reason));
 }

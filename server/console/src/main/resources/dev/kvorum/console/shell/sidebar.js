@@ -5,7 +5,9 @@ import { icon } from '../components/icon.js';
 import { statusDot } from '../components/layout.js';
 import { nameText } from '../components/names.js';
 import { plural } from '../data/format.js';
-import { drafts } from '../keys/drafts.js';
+import { drafts } from '../editor/drafts.js';
+import { t } from '../language/language.js';
+import { languageSwitch } from '../language/switch.js';
 import { useAccess } from '../state/access.js';
 import { healthOf, ownMember, useReport } from '../state/cluster.js';
 import { pageUrl } from '../state/route.js';
@@ -25,8 +27,8 @@ function confirmSignOut(signOut) {
     signOut();
   };
   ask(
-    { title: 'Sign out?', action: 'Sign out', destroys: true, onSubmit },
-    p('', `Your unsaved changes to ${plural(count, 'key')} will be lost.`),
+    { title: t('Sign out?'), action: t('Sign out'), destroys: true, onSubmit },
+    p('', t('Your unsaved changes to {0} will be lost.', plural(count, '{0} key', '{0} keys'))),
   );
 }
 
@@ -35,25 +37,26 @@ export function Sidebar({ page, onSignIn, onSignOut }) {
   const { user, hasAuth } = useAccess();
   const report = useReport();
   const health = healthOf(report);
-  const otherTheme = useStore(theme) === 'dark' ? 'light' : 'dark';
+  const themeTitle = useStore(theme) === 'dark' ? t('Switch to the light theme') : t('Switch to the dark theme');
   const links = PAGES.map((item) =>
     a({ href: pageUrl(item.path), 'aria-current': item.path === page && 'page' }, icon(item.icon), item.title),
   );
   return header(
     'sidebar',
     div('brand', img({ src: 'logo.svg', alt: '', width: 26, height: 26 }), 'Kvorum'),
-    nav({ 'aria-label': 'Pages' }, links),
+    nav({ 'aria-label': t('Pages') }, links),
     a(
       { class: 'connection', href: pageUrl('') },
       statusDot(health.tone, health.text),
-      span('muted small clip', `Served by ${ownMember(report.data)?.name ?? location.host}`),
+      span('muted small clip', t('Served by {0}', ownMember(report.data)?.name ?? location.host)),
     ),
     div(
       'account',
-      span('grow clip muted', hasAuth ? nameText(user) : 'Authentication off'),
-      iconButton('theme', `Switch to the ${otherTheme} theme`, toggleTheme),
-      onSignIn && iconButton('user', 'Sign in with a password', () => confirmSignOut(onSignIn)),
-      onSignOut && iconButton('leave', 'Sign out', () => confirmSignOut(onSignOut)),
+      span('grow clip muted', hasAuth ? nameText(user) : t('Authentication off')),
+      languageSwitch(),
+      iconButton('theme', themeTitle, toggleTheme),
+      onSignIn && iconButton('user', t('Sign in with a password'), () => confirmSignOut(onSignIn)),
+      onSignOut && iconButton('leave', t('Sign out'), () => confirmSignOut(onSignOut)),
     ),
   );
 }

@@ -1,9 +1,11 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { call } from '../client/gateway.js';
 import { textButton } from '../components/controls.js';
-import { button, div, form, h1, img, main, p } from '../components/elements.js';
+import { button, div, form, h1, img, main, p, span } from '../components/elements.js';
 import { submitHandler, textField } from '../components/form.js';
 import { notice } from '../components/states.js';
+import { rich, t } from '../language/language.js';
+import { languageSwitch } from '../language/switch.js';
 import { useAction } from '../state/query.js';
 
 /** @import { FormValues } from '../components/form.js' */
@@ -13,7 +15,7 @@ export function SignIn({ reason, certificateUser, onToken }) {
   const { start, isBusy, error } = useAction();
   const ref = useRef(/** @type {HTMLInputElement | null} */ (null));
   useLayoutEffect(() => {
-    document.title = 'Sign in · Kvorum';
+    document.title = t('Sign in · Kvorum');
     ref.current?.focus();
   }, []);
 
@@ -27,15 +29,16 @@ export function SignIn({ reason, certificateUser, onToken }) {
     'centered',
     form(
       { class: 'card stack sign-in', onSubmit: submitHandler((values) => start(() => signIn(values))) },
-      img({ src: 'logo.svg', alt: '', width: 40, height: 40 }),
-      div('', h1('', 'Sign in to Kvorum'), p('muted', `With your etcd user on ${location.host}`)),
-      reason && !error && notice('accent', reason, ' Sign in to continue.'),
+      div('row', span('grow', img({ src: 'logo.svg', alt: '', width: 40, height: 40 })), languageSwitch()),
+      div('', h1('', t('Sign in to Kvorum')), p('muted', t('With your etcd user on {0}', location.host))),
+      reason && !error && notice('accent', rich('{0} Sign in to continue.', reason)),
       error && notice('critical', error.message),
-      textField('User', { ref, name: 'user', autocomplete: 'username' }),
-      textField('Password', { name: 'password', type: 'password', autocomplete: 'current-password' }),
-      button({ class: 'button primary', 'aria-busy': isBusy }, 'Sign in'),
-      certificateUser && textButton('Use my client certificate', () => onToken('')),
-      !window.isSecureContext && p('muted small', 'This connection has no TLS, so the password is sent unencrypted.'),
+      textField(t('User'), { ref, name: 'user', autocomplete: 'username' }),
+      textField(t('Password'), { name: 'password', type: 'password', autocomplete: 'current-password' }),
+      button({ class: 'button primary', 'aria-busy': isBusy }, t('Sign in')),
+      certificateUser && textButton(t('Use my client certificate'), () => onToken('')),
+      !window.isSecureContext &&
+        p('muted small', t('This connection has no TLS, so the password is sent unencrypted.')),
     ),
   );
 }

@@ -8,6 +8,7 @@ import { emptyState, notice, whenLoaded } from '../components/states.js';
 import { dataTable } from '../components/table.js';
 import { fromBase64 } from '../data/bytes.js';
 import { amount, formatBytes, formatCount, formatPercent, plural } from '../data/format.js';
+import { rich, t } from '../language/language.js';
 import { useAccess } from '../state/access.js';
 import { ownMember, useReport } from '../state/cluster.js';
 import { useQuery } from '../state/query.js';
@@ -30,23 +31,25 @@ export function SpacePage({ params }) {
   const total = query.data?.total;
   return fragment(
     pageHeader(
-      'Space',
-      useAccess().isRoot ? 'What fills the database, by prefix.' : 'The size of the keys that you may read, by prefix.',
-      choiceLinks('segments', 'Measure', 'by', { '': 'By size', keys: 'By keys' }),
-      a({ class: 'button', href: pageUrl('keys', { prefix }) }, icon('key'), 'Browse keys'),
+      t('Space'),
+      useAccess().isRoot
+        ? t('What fills the database, by prefix.')
+        : t('The size of the keys that you may read, by prefix.'),
+      choiceLinks('segments', t('Measure'), 'by', { '': t('By size'), keys: t('By keys') }),
+      a({ class: 'button', href: pageUrl('keys', { prefix }) }, icon('key'), t('Browse keys')),
     ),
-    alarm && notice('critical', alarm.message, ' The overview shows how to free space.'),
+    alarm && notice('critical', rich('{0} The overview shows how to free space.', alarm.message)),
     dl(
       'stats',
       stat(
-        prefix ? 'Live data in this prefix' : 'Live data',
+        prefix ? t('Live data in this prefix') : t('Live data'),
         total ? formatBytes(total.live_bytes) : '–',
-        total && `In ${plural(total.keys, 'key')}`,
+        total && t('In {0}', plural(total.keys, '{0} key', '{0} keys')),
       ),
       stat(
-        prefix ? 'History in this prefix' : 'History',
+        prefix ? t('History in this prefix') : t('History'),
         total ? formatBytes(total.history_bytes) : '–',
-        'A compaction removes it',
+        t('A compaction removes it'),
       ),
       databaseStat(member),
       growthStat(member),
@@ -57,14 +60,14 @@ export function SpacePage({ params }) {
       div(
         'card-header',
         breadcrumbs(prefix, (parent) => urlWith({ prefix: parent })),
-        measure === 'BYTES' && legend(['Live data', 'History']),
+        measure === 'BYTES' && legend([t('Live data'), t('History')]),
       ),
       whenLoaded(query, (level) =>
         level.children.length === 0
-          ? emptyState('space', 'No keys here', 'Keys that you may read appear here, grouped by prefix.')
+          ? emptyState('space', t('No keys here'), t('Keys that you may read appear here, grouped by prefix.'))
           : fragment(
               level.isPartial &&
-                notice('warning', 'The prefix has too many children to rank them all. The totals are complete.'),
+                notice('warning', t('The prefix has too many children to rank them all. The totals are complete.')),
               h(TreeMap, { level, measure }),
               usageTable(level, measure),
             ),
@@ -88,7 +91,7 @@ function usageTable({ children, total }, measure) {
     );
   return dataTable(children, [
     {
-      title: 'Largest prefixes and keys',
+      title: t('Largest prefixes and keys'),
       kind: 'wide',
       cell: (child) =>
         a(
@@ -97,9 +100,9 @@ function usageTable({ children, total }, measure) {
           span('clip', keyText(fromBase64(child.key))),
         ),
     },
-    { title: 'Share', cell: share },
-    { title: 'Keys', kind: 'number', cell: ({ sums }) => formatCount(sums?.keys) },
-    { title: 'Live data', kind: 'number', cell: ({ sums }) => formatBytes(sums?.live_bytes) },
-    { title: 'History', kind: 'number', cell: ({ sums }) => formatBytes(sums?.history_bytes) },
+    { title: t('Share'), cell: share },
+    { title: t('Keys'), kind: 'number', cell: ({ sums }) => formatCount(sums?.keys) },
+    { title: t('Live data'), kind: 'number', cell: ({ sums }) => formatBytes(sums?.live_bytes) },
+    { title: t('History'), kind: 'number', cell: ({ sums }) => formatBytes(sums?.history_bytes) },
   ]);
 }

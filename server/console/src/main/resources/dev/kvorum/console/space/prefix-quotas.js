@@ -1,9 +1,10 @@
 import { a, span } from '../components/elements.js';
 import { badge, bar, card } from '../components/layout.js';
-import { keyText } from '../components/names.js';
+import { prefixText } from '../components/names.js';
 import { dataTable } from '../components/table.js';
 import { fromBase64 } from '../data/bytes.js';
 import { amount, formatBytes, formatCount, formatPercent } from '../data/format.js';
+import { t } from '../language/language.js';
 import { urlWith } from '../state/route.js';
 
 /**
@@ -18,17 +19,22 @@ export function prefixQuotas(report, prefix) {
   return (
     quotas.length > 0 &&
     card(
-      { title: 'Quotas' },
+      { title: t('Quotas') },
       dataTable(quotas, [
-        { title: 'Prefix', kind: 'wide', cell: prefixLink },
-        { title: 'State', cell: stateBadge },
-        { title: 'Full', cell: (quota) => span('status', bar([fullness(quota)], 1), formatPercent(fullness(quota))) },
-        { title: 'Keys', kind: 'number', cell: (quota) => amountText(quota.keys, quota.max_keys, formatCount) },
+        { title: t('Prefix'), kind: 'wide', cell: prefixLink },
+        { title: t('State'), cell: stateBadge },
         {
-          title: 'Size',
+          title: t('Full'),
+          cell: (quota) => span('status', bar([fullness(quota)], 1), formatPercent(fullness(quota))),
+        },
+        { title: t('Keys'), kind: 'number', cell: (quota) => amountText(quota.keys, quota.max_keys, formatCount) },
+        {
+          title: t('Size'),
           kind: 'number',
-          cell: (quota) =>
-            amountText(quota.bytes, quota.max_bytes, formatBytes) + (quota.counts_history ? ', with history' : ''),
+          cell(quota) {
+            const size = amountText(quota.bytes, quota.max_bytes, formatBytes);
+            return quota.counts_history ? t('{0}, with history', size) : size;
+          },
         },
       ]),
     )
@@ -43,15 +49,15 @@ function prefixOf(quota) {
 /** @param {Api.Quota} quota */
 function prefixLink(quota) {
   const prefix = prefixOf(quota);
-  return a({ class: 'row', href: urlWith({ prefix }) }, span('clip', prefix ? keyText(prefix) : 'All keys'));
+  return a({ class: 'row', href: urlWith({ prefix }) }, span('clip', prefixText(prefix)));
 }
 
 /** @param {Api.Quota} quota */
 function stateBadge(quota) {
   if (quota.is_refusing) {
-    return badge('critical', 'Refuses writes');
+    return badge('critical', t('Refuses writes'));
   }
-  return badge(fullness(quota) >= 0.8 ? 'warning' : 'neutral', quota.is_warn_only ? 'Only warns' : 'Enforced');
+  return badge(fullness(quota) >= 0.8 ? 'warning' : 'neutral', quota.is_warn_only ? t('Only warns') : t('Enforced'));
 }
 
 /**
@@ -72,5 +78,5 @@ function fullness(quota) {
  * @param {(value?: Api.Int64) => string} format
  */
 function amountText(used, max, format) {
-  return amount(max) < 0 ? format(used) : `${format(used)} of ${format(max)}`;
+  return amount(max) < 0 ? format(used) : t('{0} of {1}', format(used), format(max));
 }

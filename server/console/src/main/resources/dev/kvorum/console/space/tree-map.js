@@ -3,6 +3,7 @@ import { a, bdi, div, span } from '../components/elements.js';
 import { useSize } from '../components/size.js';
 import { fromBase64, shortKey } from '../data/bytes.js';
 import { amount, formatBytes, formatPercent, plural } from '../data/format.js';
+import { t } from '../language/language.js';
 import { childUrl, weightOf } from './usage.js';
 
 /** @import { Level, Measure } from './usage.js' */
@@ -35,7 +36,7 @@ function tilesOf(level, measure, minWeight, restUrl) {
       };
     });
   const rest = {
-    name: tiles.length > 0 ? 'Others' : plural(level.total.keys, 'key'),
+    name: tiles.length > 0 ? t('Others') : plural(level.total.keys, '{0} key', '{0} keys'),
     weight: tiles.reduce((left, tile) => left - tile.weight, weightOf(level.total, measure)),
     history: tiles.reduce((left, tile) => left - tile.history, amount(level.total.history_bytes)),
     url: restUrl,
@@ -48,7 +49,7 @@ function tilesOf(level, measure, minWeight, restUrl) {
  * @param {Measure} measure
  */
 function drawTile({ data, children, x0, x1, y0, y1 }, measure) {
-  const size = measure === 'KEYS' ? plural(data.weight, 'key') : formatBytes(data.weight);
+  const size = measure === 'KEYS' ? plural(data.weight, '{0} key', '{0} keys') : formatBytes(data.weight);
   const historyShare = measure === 'KEYS' ? 0 : data.history / data.weight;
   const hasLabel = x1 - x0 > 48 && y1 - y0 > 26;
   return a(
@@ -56,7 +57,7 @@ function drawTile({ data, children, x0, x1, y0, y1 }, measure) {
       class: children ? 'tile group' : 'tile',
       href: data.url,
       tabIndex: -1,
-      title: `${data.name}: ${size}${historyShare ? `, ${formatPercent(historyShare)} history` : ''}`,
+      title: `${data.name}: ${size}${historyShare ? `, ${t('{0} history', formatPercent(historyShare))}` : ''}`,
       style: {
         left: `${x0}px`,
         top: `${y0}px`,
@@ -99,7 +100,7 @@ export function TreeMap({ level, measure }) {
     .descendants()
     .slice(1);
   return div(
-    { ref, class: 'tree-map', role: 'group', 'aria-label': 'Tree map' },
+    { ref, class: 'tree-map', role: 'group', 'aria-label': t('Tree map') },
     width > 0 && nodes.map((node) => drawTile(node, measure)),
   );
 }

@@ -1,6 +1,7 @@
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
 import { formatId, plural } from '../data/format.js';
+import { t } from '../language/language.js';
 
 export const ReportContext = createContext(/** @type {Query<Api.Report>} */ ({}));
 
@@ -49,18 +50,18 @@ export function ownMember(report) {
  */
 export function healthOf({ data, error }) {
   if (error) {
-    return { tone: 'critical', text: 'Unknown' };
+    return { tone: 'critical', text: t('Unknown') };
   }
   if (!data) {
-    return { tone: 'neutral', text: 'Connecting' };
+    return { tone: 'neutral', text: t('Connecting') };
   }
   if (!data.leader_id) {
-    return { tone: 'critical', text: 'No leader' };
+    return { tone: 'critical', text: t('No leader') };
   }
   if (data.findings?.some((finding) => finding.severity === 'CRITICAL')) {
-    return { tone: 'critical', text: 'Critical' };
+    return { tone: 'critical', text: t('Critical') };
   }
   return data.findings?.length
-    ? { tone: 'warning', text: plural(data.findings.length, 'warning') }
-    : { tone: 'good', text: 'Healthy' };
+    ? { tone: 'warning', text: plural(data.findings.length, '{0} warning', '{0} warnings') }
+    : { tone: 'good', text: t('Healthy') };
 }

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import { input } from '../components/elements.js';
 import { usePages } from '../components/paging.js';
+import { t } from '../language/language.js';
 import { useQuery } from '../state/query.js';
 
 const PAGE_SIZE = 20;
@@ -23,8 +24,8 @@ export function useNameList(listNames, describe) {
     );
   }, [page, filter]);
   const filterField = input({
-    'aria-label': 'Filter by name',
-    placeholder: 'Filter by name',
+    'aria-label': t('Filter by name'),
+    placeholder: t('Filter by name'),
     onChange: (event) => setFilter(event.currentTarget.value),
   });
   return { query, pager, filterField };

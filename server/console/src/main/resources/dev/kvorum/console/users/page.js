@@ -5,6 +5,7 @@ import { card, pageHeader } from '../components/layout.js';
 import { intervalText, nameText } from '../components/names.js';
 import { emptyState, notice, whenLoaded } from '../components/states.js';
 import { dataTable } from '../components/table.js';
+import { rich, t } from '../language/language.js';
 import { useAccess } from '../state/access.js';
 import { useReport } from '../state/cluster.js';
 import { addRole } from './role-dialogs.js';
@@ -12,7 +13,7 @@ import { RoleList } from './roles.js';
 import { addUser } from './user-dialogs.js';
 import { UserList } from './users.js';
 
-const TABS = { '': 'Users', roles: 'Roles' };
+const TABS = { '': t('Users'), roles: t('Roles') };
 
 /** @param {{ params: Params }} props */
 export function UsersPage({ params }) {
@@ -21,17 +22,17 @@ export function UsersPage({ params }) {
   const hasLeader = report.data?.leader_id !== undefined;
   if (!isRoot) {
     return fragment(
-      pageHeader('Users and roles', ['The rights of ', nameText(user), '. Managing users needs the root role.']),
-      rightsCard('You may read', readable),
-      rightsCard('You may write', writable),
+      pageHeader(t('Users and roles'), rich('The rights of {0}. Managing users needs the root role.', nameText(user))),
+      rightsCard(t('You may read'), readable),
+      rightsCard(t('You may write'), writable),
     );
   }
   const showsRoles = params.tab === 'roles';
   return fragment(
     pageHeader(
-      'Users and roles',
-      'Who may sign in, and which keys they may read and write.',
-      textButton(showsRoles ? 'New role' : 'New user', showsRoles ? addRole : addUser, {
+      t('Users and roles'),
+      t('Who may sign in, and which keys they may read and write.'),
+      textButton(showsRoles ? t('New role') : t('New user'), showsRoles ? addRole : addUser, {
         icon: 'plus',
         kind: 'primary',
         disabled: !hasLeader,
@@ -40,18 +41,18 @@ export function UsersPage({ params }) {
     !hasAuth &&
       notice(
         'accent',
-        'Authentication is off, so every client has all rights. ',
-        'To turn it on, give a user named root the root role, and run ',
-        code('', 'etcdctl auth enable'),
-        '.',
+        rich(
+          'Authentication is off, so every client has all rights. To turn it on, give a user named root the root role, and run {0}.',
+          code('', 'etcdctl auth enable'),
+        ),
       ),
-    choiceLinks('tabs', 'Users or roles', 'tab', TABS),
+    choiceLinks('tabs', t('Users or roles'), 'tab', TABS),
     whenLoaded(report, () =>
       hasLeader
         ? h(showsRoles ? RoleList : UserList, null)
         : div(
             'card',
-            emptyState('user', 'This list needs a leader', 'It appears when the cluster has a leader again.'),
+            emptyState('user', t('This list needs a leader'), t('It appears when the cluster has a leader again.')),
           ),
     ),
   );
@@ -65,7 +66,7 @@ function rightsCard(title, intervals) {
   return card(
     { title },
     intervals.length > 0
-      ? dataTable(intervals, [{ title: 'Keys', kind: 'wide', cell: intervalText }])
-      : p('card-body muted', 'No keys.'),
+      ? dataTable(intervals, [{ title: t('Keys'), kind: 'wide', cell: intervalText }])
+      : p('card-body muted', t('No keys.')),
   );
 }

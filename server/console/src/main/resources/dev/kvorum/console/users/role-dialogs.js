@@ -8,12 +8,13 @@ import { badge } from '../components/layout.js';
 import { intervalText, nameText } from '../components/names.js';
 import { parseKey } from '../data/bytes.js';
 import { prefixRange, toInterval } from '../data/ranges.js';
+import { rich, t } from '../language/language.js';
 
 /** @import { FormValues } from '../components/form.js' */
 
 /** @type {Record<string, string>} */
-const ACCESS = { READ: 'Read', WRITE: 'Write', READWRITE: 'Read and write' };
-const SCOPES = { prefix: 'A prefix', key: 'One key', range: 'A range', all: 'All keys' };
+const ACCESS = { READ: t('Read'), WRITE: t('Write'), READWRITE: t('Read and write') };
+const SCOPES = { prefix: t('A prefix'), key: t('One key'), range: t('A range'), all: t('All keys') };
 
 /** @param {Api.Permission} permission */
 export function permissionText(permission) {
@@ -23,12 +24,12 @@ export function permissionText(permission) {
 export function addRole() {
   ask(
     {
-      title: 'New role',
-      action: 'Create role',
-      done: 'Created the role',
+      title: t('New role'),
+      action: t('Create role'),
+      done: t('Created the role'),
       onSubmit: (values) => call('auth/role/add', { name: values('name') }),
     },
-    textField('Name', { name: 'name' }),
+    textField(t('Name'), { name: 'name' }),
   );
 }
 
@@ -36,13 +37,13 @@ export function addRole() {
 export function deleteRole(role) {
   ask(
     {
-      title: 'Delete the role?',
-      action: 'Delete role',
+      title: t('Delete the role?'),
+      action: t('Delete role'),
       destroys: true,
-      done: 'Deleted the role',
+      done: t('Deleted the role'),
       onSubmit: () => call('auth/role/delete', { role }),
     },
-    p('', 'All users lose the permissions of ', strong('', nameText(role)), '. No keys are deleted.'),
+    p('', rich('All users lose the permissions of {0}. No keys are deleted.', strong('', nameText(role)))),
   );
 }
 
@@ -53,13 +54,13 @@ export function deleteRole(role) {
 export function revokePermission(role, permission) {
   ask(
     {
-      title: 'Revoke the permission?',
-      action: 'Revoke permission',
+      title: t('Revoke the permission?'),
+      action: t('Revoke permission'),
       destroys: true,
-      done: 'Revoked the permission',
+      done: t('Revoked the permission'),
       onSubmit: () => call('auth/role/revoke', { role, key: permission.key, range_end: permission.range_end }),
     },
-    p('', 'The role ', strong('', nameText(role)), ' loses this permission:'),
+    p('', rich('The role {0} loses this permission:', strong('', nameText(role)))),
     div('callout row', permissionText(permission)),
   );
 }
@@ -73,7 +74,7 @@ function intervalOf(values) {
       return { key: btoa(start) };
     case 'range':
       if (end && end <= start) {
-        throw new Error('The end of the range must come after its first key.');
+        throw new Error(t('The end of the range must come after its first key.'));
       }
       return toInterval({ start, end: end || null });
     default:
@@ -87,21 +88,21 @@ export function GrantPermissionDialog({ role }) {
   return h(
     FormDialog,
     {
-      title: 'Grant a permission',
-      action: 'Grant',
-      done: 'Granted the permission',
+      title: t('Grant a permission'),
+      action: t('Grant'),
+      done: t('Granted the permission'),
       onSubmit: (values) =>
         call('auth/role/grant', { name: role, perm: { permType: values('access'), ...intervalOf(values) } }),
     },
-    p('', 'For all users with the role ', strong('', nameText(role)), '.'),
-    selectField('Access', { name: 'access' }, Object.entries(ACCESS)),
+    p('', rich('For all users with the role {0}.', strong('', nameText(role)))),
+    selectField(t('Access'), { name: 'access' }, Object.entries(ACCESS)),
     selectField(
-      'Scope',
+      t('Scope'),
       { name: 'scope', onChange: (event) => setScope(event.currentTarget.value) },
       Object.entries(SCOPES),
     ),
-    scope !== 'all' && textField(scope === 'prefix' ? 'Prefix' : 'Key', { name: 'key', class: 'key' }),
+    scope !== 'all' && textField(scope === 'prefix' ? t('Prefix') : t('Key'), { name: 'key', class: 'key' }),
     scope === 'range' &&
-      textField('End, not included (empty for no end)', { name: 'end', class: 'key', required: false }),
+      textField(t('End, not included (empty for no end)'), { name: 'end', class: 'key', required: false }),
   );
 }

@@ -8,6 +8,7 @@ import { nameText } from '../components/names.js';
 import { emptyState, whenLoaded } from '../components/states.js';
 import { dataTable } from '../components/table.js';
 import { fromBase64, shortKey } from '../data/bytes.js';
+import { t } from '../language/language.js';
 import { useNameList } from './name-list.js';
 import { GrantPermissionDialog, deleteRole, permissionText, revokePermission } from './role-dialogs.js';
 
@@ -21,41 +22,43 @@ export function RoleList() {
 
   /** @type {Column<{ name: string, perm?: Api.Permission[] }>[]} */
   const columns = [
-    { title: 'Role', cell: ({ name }) => strong('', nameText(name)) },
+    { title: t('Role'), cell: ({ name }) => strong('', nameText(name)) },
     {
-      title: 'Permissions',
+      title: t('Permissions'),
       kind: 'wide',
       cell: ({ name, perm }) =>
         name === 'root'
-          ? badge('accent', 'All keys and all administration')
+          ? badge('accent', t('All keys and all administration'))
           : (perm?.map((permission) =>
               div(
                 'row',
                 permissionText(permission),
-                iconButton('close', `Revoke ${shortKey(fromBase64(permission.key))} from ${name}`, () =>
+                iconButton('close', t('Revoke {0} from {1}', shortKey(fromBase64(permission.key)), name), () =>
                   revokePermission(name, permission),
                 ),
               ),
-            ) ?? span('muted', 'None')),
+            ) ?? span('muted', t('None'))),
     },
     {
-      title: 'Actions',
+      title: t('Actions'),
       kind: 'actions',
       cell: ({ name }) =>
         name !== 'root' &&
         div(
           'row',
-          textButton('Grant permission', () => openDialog(h(GrantPermissionDialog, { role: name })), { kind: 'quiet' }),
-          iconButton('trash', `Delete the role ${name}`, () => deleteRole(name)),
+          textButton(t('Grant permission'), () => openDialog(h(GrantPermissionDialog, { role: name })), {
+            kind: 'quiet',
+          }),
+          iconButton('trash', t('Delete the role {0}', name), () => deleteRole(name)),
         ),
     },
   ];
   return card(
-    { title: 'Roles', aside: filterField },
+    { title: t('Roles'), aside: filterField },
     whenLoaded(query, (roles) =>
       roles.length > 0
         ? dataTable(roles, columns, ({ name }) => ({ key: name }))
-        : emptyState('lock', 'No roles', 'A role gives its users access to ranges of keys.'),
+        : emptyState('lock', t('No roles'), t('A role gives its users access to ranges of keys.')),
     ),
     pager,
   );

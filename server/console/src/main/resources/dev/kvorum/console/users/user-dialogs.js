@@ -6,21 +6,22 @@ import { p, strong } from '../components/elements.js';
 import { checkbox, selectField, textField } from '../components/form.js';
 import { nameText } from '../components/names.js';
 import { notice } from '../components/states.js';
+import { rich, t } from '../language/language.js';
 import { useQuery } from '../state/query.js';
 
 /** @import { FormValues } from '../components/form.js' */
 
 function passwordFields() {
   return [
-    textField('Password', { name: 'password', type: 'password', autocomplete: 'new-password' }),
-    textField('Repeat the password', { name: 'repeated', type: 'password', autocomplete: 'new-password' }),
+    textField(t('Password'), { name: 'password', type: 'password', autocomplete: 'new-password' }),
+    textField(t('Repeat the password'), { name: 'repeated', type: 'password', autocomplete: 'new-password' }),
   ];
 }
 
 /** @param {FormValues} values */
 function passwordOf(values) {
   if (values('password') !== values('repeated')) {
-    throw new Error('The two passwords differ.');
+    throw new Error(t('The two passwords differ.'));
   }
   return values('password');
 }
@@ -30,9 +31,9 @@ function NewUserDialog() {
   return h(
     FormDialog,
     {
-      title: 'New user',
-      action: 'Create user',
-      done: 'Created the user',
+      title: t('New user'),
+      action: t('Create user'),
+      done: t('Created the user'),
       onSubmit: (values) =>
         call('auth/user/add', {
           name: values('name'),
@@ -40,9 +41,9 @@ function NewUserDialog() {
           options: { no_password: noPassword },
         }),
     },
-    textField('Name', { name: 'name' }),
+    textField(t('Name'), { name: 'name' }),
     !noPassword && passwordFields(),
-    checkbox('Signs in only with a client certificate', noPassword, setNoPassword),
+    checkbox(t('Signs in only with a client certificate'), noPassword, setNoPassword),
   );
 }
 
@@ -54,12 +55,12 @@ export function addUser() {
 export function setPassword(name) {
   ask(
     {
-      title: 'Set a new password',
-      action: 'Set password',
-      done: 'Set the password',
+      title: t('Set a new password'),
+      action: t('Set password'),
+      done: t('Set the password'),
       onSubmit: (values) => call('auth/user/changepw', { name, password: passwordOf(values) }),
     },
-    p('', 'Clients of ', strong('', nameText(name)), ' will have to sign in again.'),
+    p('', rich('Clients of {0} will have to sign in again.', strong('', nameText(name)))),
     passwordFields(),
   );
 }
@@ -68,13 +69,13 @@ export function setPassword(name) {
 export function deleteUser(name) {
   ask(
     {
-      title: 'Delete the user?',
-      action: 'Delete user',
+      title: t('Delete the user?'),
+      action: t('Delete user'),
       destroys: true,
-      done: 'Deleted the user',
+      done: t('Deleted the user'),
       onSubmit: () => call('auth/user/delete', { name }),
     },
-    p('', 'Clients of ', strong('', nameText(name)), ' lose all access. No keys are deleted.'),
+    p('', rich('Clients of {0} lose all access. No keys are deleted.', strong('', nameText(name)))),
   );
 }
 
@@ -85,13 +86,13 @@ export function deleteUser(name) {
 export function revokeRole(name, role) {
   ask(
     {
-      title: 'Revoke the role?',
-      action: 'Revoke role',
+      title: t('Revoke the role?'),
+      action: t('Revoke role'),
       destroys: true,
-      done: 'Revoked the role',
+      done: t('Revoked the role'),
       onSubmit: () => call('auth/user/revoke', { name, role }),
     },
-    p('', strong('', nameText(name)), ' loses the permissions of ', strong('', nameText(role)), '.'),
+    p('', rich('{0} loses the permissions of {1}.', strong('', nameText(name)), strong('', nameText(role)))),
   );
 }
 
@@ -103,14 +104,14 @@ export function GrantRoleDialog({ user, granted }) {
   return h(
     FormDialog,
     {
-      title: 'Grant a role',
-      action: 'Grant',
-      done: 'Granted the role',
+      title: t('Grant a role'),
+      action: t('Grant'),
+      done: t('Granted the role'),
       onSubmit: (values) => call('auth/user/grant', { user, role: values('role') }),
     },
-    p('', strong('', nameText(user)), ' gets all permissions of the role.'),
-    selectField('Role', { name: 'role', 'aria-busy': !query.data }, [
-      ['', 'Choose a role'],
+    p('', rich('{0} gets all permissions of the role.', strong('', nameText(user)))),
+    selectField(t('Role'), { name: 'role', 'aria-busy': !query.data }, [
+      ['', t('Choose a role')],
       ...[...new Set(roles)].map((role) => [role, role]),
     ]),
     query.error && notice('critical', query.error.message),

@@ -8,6 +8,7 @@ import { badge, card } from '../components/layout.js';
 import { nameText } from '../components/names.js';
 import { emptyState, whenLoaded } from '../components/states.js';
 import { dataTable } from '../components/table.js';
+import { t } from '../language/language.js';
 import { useAccess } from '../state/access.js';
 import { useNameList } from './name-list.js';
 import { GrantRoleDialog, deleteUser, revokeRole, setPassword } from './user-dialogs.js';
@@ -24,9 +25,9 @@ export function UserList() {
 
   /** @type {Column<{ name: string, roles?: string[] }>[]} */
   const columns = [
-    { title: 'User', cell: ({ name }) => strong('status', icon('user'), nameText(name)) },
+    { title: t('User'), cell: ({ name }) => strong('status', icon('user'), nameText(name)) },
     {
-      title: 'Roles',
+      title: t('Roles'),
       kind: 'wide',
       cell: ({ name, roles }) =>
         div(
@@ -36,31 +37,31 @@ export function UserList() {
               role === 'root' ? 'accent' : 'neutral',
               nameText(role),
               !(isProtected(name) && role === 'root') &&
-                iconButton('close', `Revoke ${role} from ${name}`, () => revokeRole(name, role)),
+                iconButton('close', t('Revoke {0} from {1}', role, name), () => revokeRole(name, role)),
             ),
-          ) ?? span('muted', 'None'),
+          ) ?? span('muted', t('None')),
         ),
     },
     {
-      title: 'Actions',
+      title: t('Actions'),
       kind: 'actions',
       cell: ({ name, roles = [] }) =>
         div(
           'row',
-          textButton('Grant role', () => openDialog(h(GrantRoleDialog, { user: name, granted: roles })), {
+          textButton(t('Grant role'), () => openDialog(h(GrantRoleDialog, { user: name, granted: roles })), {
             kind: 'quiet',
           }),
-          textButton('Set password', () => setPassword(name), { kind: 'quiet' }),
-          !isProtected(name) && iconButton('trash', `Delete the user ${name}`, () => deleteUser(name)),
+          textButton(t('Set password'), () => setPassword(name), { kind: 'quiet' }),
+          !isProtected(name) && iconButton('trash', t('Delete the user {0}', name), () => deleteUser(name)),
         ),
     },
   ];
   return card(
-    { title: 'Users', aside: filterField },
+    { title: t('Users'), aside: filterField },
     whenLoaded(query, (users) =>
       users.length > 0
         ? dataTable(users, columns, ({ name }) => ({ key: name }))
-        : emptyState('user', 'No users', 'A user signs in with a password or a client certificate.'),
+        : emptyState('user', t('No users'), t('A user signs in with a password or a client certificate.')),
     ),
     pager,
   );
