@@ -166,6 +166,7 @@ func TestUndoWithTheHistoryOfEtcd(t *testing.T) {
 	u.expect(0, `^2-3 GAP .*\n4 put 100.*\n5 put 0, deleted 300.*\n$`, "history app/ --prefix --summary --user app:p")
 	u.expect(0, `^(- "app/.*\n){300}$`, "diff app/ --from 4 --user app:p")
 	u.expect(1, "give --backup-url", "revert app/ --to 3 --user app:p")
+	u.expect(4, "the server has no times", "revert app/ --since 1h --user app:p")
 	u.expect(0, "Reverted 300 keys, skipped 0", "revert app/ --to 4 --user app:p")
 	u.expect(0, "Disabled", "auth disable --user root:r")
 	u.expectContents(before)
@@ -202,7 +203,7 @@ func TestUndoWithABackupThatIsIncompleteOrOfAnotherCluster(t *testing.T) {
 
 	// The sources are the log, the MVCC history of the second snapshot, the log again, and the server.
 	history := `^2 \S+Z PUT "k" "2"\n3-4 GAP .*records a gap\n4 PUT "k" "4"\n6 PUT "k" "6"\n8 \S+Z PUT "k" "8"\n`
-	u.expect(0, history+`9 PUT "k" "9"\n$`, "history k %s", backup)
+	u.expect(0, history+`9 \S+ PUT "k" "9"\n$`, "history k %s", backup)
 	u.expect(0, `^- "k" "4".*\n\+ "k" "9".*\n$`, "diff k --from 5 %s", backup)
 	u.expect(1, "does not cover revision 3.*nearest earlier moment is revision 2", "revert k --to 3 %s", backup)
 	u.expect(1, "revisions 3 to 4 are not available", "revert k --to 2 %s", backup)
@@ -219,6 +220,7 @@ func TestUndoWithABackupThatIsIncompleteOrOfAnotherCluster(t *testing.T) {
 
 	u.member.Terminate(t)
 	u.expect(0, history+`(?s).*the cluster does not answer`, "history k --command-timeout=200ms %s", backup)
+	u.expect(0, `^- "k" "2".*\n\+ "k" "8"`, "diff k --from 2 --to 0s --command-timeout=200ms %s", backup)
 	u.check(os.RemoveAll(u.member.Dir))
 	u.member.Start(t) // with the same cluster ID
 	u = undoAt(t, u.member)

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.openqa.selenium.By;
 import org.openqa.selenium.InvalidElementStateException;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
@@ -24,7 +25,7 @@ import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 
 /// One browser tab. Controls are found by their label or text, and each action waits until it is possible.
-final class Browser implements AutoCloseable {
+public final class Browser implements AutoCloseable {
   private static final Path SCREENSHOTS = Repository.module("interop").resolve("target/screenshots");
 
   private static final String FIND =
@@ -34,6 +35,8 @@ final class Browser implements AutoCloseable {
       return [...scope.querySelectorAll(selector)].find((control) => control.checkVisibility() && !control.disabled
           && (control.ariaLabel ?? (control.labels?.[0] ?? control).innerText).trim().split('\\n')[0] === name);
       """;
+  private static final String EDITOR_CONTENT =
+      "return document.querySelector('.code-editor')?.shadowRoot?.querySelector('.cm-content')";
   private static final String SERIOUS_FINDINGS =
       """
       return axe.run({...arguments[0], resultTypes: ['violations'], preload: false}).then(({violations}) => violations
@@ -43,7 +46,7 @@ final class Browser implements AutoCloseable {
 
   private final ChromeDriver driver = Chromium.start();
 
-  void open(String url) {
+  public void open(String url) {
     driver.get(url);
   }
 
@@ -60,13 +63,59 @@ final class Browser implements AutoCloseable {
     return driver.executeScript(script, arguments);
   }
 
-  void click(String name) {
+  public void click(String name) {
     eventually(() -> find("a, button, [role=treeitem]", name).click());
   }
 
   /// Replaces the content of a field.
   void type(String label, String text) {
     eventually(() -> find("input, textarea", label).sendKeys(Keys.chord(Keys.CONTROL, "a"), text));
+  }
+
+  void tick(String label) {
+    eventually(() -> find("[type=checkbox]", label).click());
+  }
+
+  /// Chooses the file of the open dialog.
+  void upload(Path file) {
+    driver.findElement(By.cssSelector("dialog [type=file]")).sendKeys(file.toString());
+  }
+
+  void downloadTo(Path directory) {
+    driver.executeCdpCommand(
+        "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", directory.toString()));
+  }
+
+  /// @param languages as in the header `Accept-Language`
+  void preferLanguages(String languages) {
+    driver.executeCdpCommand("Emulation.setUserAgentOverride", Map.of("userAgent", "", "acceptLanguage", languages));
+  }
+
+  /// Waits until the code editor has loaded, and has the focus.
+  void awaitEditor() {
+    awaitCount(".code-editor:focus-within", 1);
+  }
+
+  /// Replaces the text of the code editor.
+  void write(String text) {
+    eventually(
+        () -> {
+          Object content = run(EDITOR_CONTENT);
+          assertThat(content).as("the code editor").isInstanceOf(WebElement.class);
+          run("arguments[0].focus()", Objects.requireNonNull(content));
+        });
+    new Actions(driver).keyDown(Keys.CONTROL).sendKeys("a").keyUp(Keys.CONTROL).sendKeys(text).perform();
+  }
+
+  /// Saves the editor's text, and confirms the difference.
+  void save() {
+    click("Save");
+    confirmSave();
+  }
+
+  void confirmSave() {
+    awaitTextIn("dialog", "Save these changes?");
+    click("Save");
   }
 
   void press(CharSequence... keys) {
@@ -95,7 +144,7 @@ final class Browser implements AutoCloseable {
     return String.valueOf(run(script, selector)).replaceAll("[\\s\\h]+", " ");
   }
 
-  void awaitText(String... texts) {
+  public void awaitText(String... texts) {
     awaitTextIn("body", texts);
   }
 
@@ -112,7 +161,8 @@ final class Browser implements AutoCloseable {
     awaitCount("[aria-busy=true]", 0);
   }
 
-  /// In both themes, saves a screenshot and requires that axe has no serious finding. The page must fit the window.
+  /// In both themes, saves a screenshot and requires that axe has no serious finding. The page must fit a wide and a
+  /// narrow window.
   void audit(String name) throws IOException {
     awaitLoaded();
     if (Boolean.FALSE.equals(run("return 'axe' in window"))) {
@@ -122,6 +172,17 @@ final class Browser implements AutoCloseable {
     }
     audit(name, "dark", Map.of("runOnly", List.of("color-contrast", "link-in-text-block")));
     audit(name, "light", Map.of());
+    assertFits(name);
+    try {
+      Chromium.resize(driver, true);
+      eventually(() -> assertFits(name + " in a narrow window"));
+      screenshot(name + "-narrow");
+    } finally {
+      Chromium.resize(driver, false);
+    }
+  }
+
+  private void assertFits(String name) {
     assertThat(run("return [...document.querySelectorAll('html, main')].some((e) => e.scrollWidth > e.clientWidth)"))
         .as("%s scrolls sideways", name)
         .isEqualTo(false);
@@ -146,7 +207,7 @@ final class Browser implements AutoCloseable {
   }
 
   /// Repeats `step` until it succeeds.
-  static void eventually(Runnable step) {
+  public static void eventually(Runnable step) {
     String[] failure = {""};
     Await.slowly(
         () -> failure[0],

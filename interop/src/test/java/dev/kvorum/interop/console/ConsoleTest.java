@@ -199,8 +199,11 @@ class ConsoleTest {
     browser.awaitTextIn("h2", "keyboard");
     browser.tabTo("button", "Edit");
     browser.press(Keys.ENTER);
-    browser.awaitCount("textarea:focus", 1);
+    browser.awaitEditor();
     browser.press(Keys.END, "er");
+    browser.tabTo("button", "Save");
+    browser.press(Keys.ENTER);
+    browser.awaitTextIn("dialog", "+ older");
     browser.tabTo("button", "Save");
     browser.press(Keys.ENTER);
     awaitValue("keyboard", "older");
@@ -218,18 +221,20 @@ class ConsoleTest {
     etcd.keys().put("/edit", "original");
     open("keys?key=/edit");
     browser.click("Edit");
-    browser.awaitCount("textarea:focus", 1);
-    browser.type("Value", "mine");
+    browser.awaitEditor();
+    browser.write("mine");
     etcd.keys().put("/edit", "their first");
-    browser.click("Save");
+    browser.save();
     browser.awaitText("Not saved", "their first");
     awaitValue("/edit", "their first");
     browser.audit("conflict");
     etcd.keys().put("/edit", "their second");
     browser.click("Overwrite with my version");
+    browser.confirmSave();
     browser.awaitText("Not saved", "their second");
     awaitValue("/edit", "their second");
     browser.click("Overwrite with my version");
+    browser.confirmSave();
     awaitValue("/edit", "mine");
   }
 
@@ -266,7 +271,7 @@ class ConsoleTest {
 
   @Test
   void changesAppearWithoutAReload() {
-    open("keys?prefix=/live/");
+    open("keys?prefix=/live/&tab=live");
     browser.awaitText("/live/", "Live changes Live");
     etcd.keys().put("/live/a", "before");
     browser.awaitText("Created /live/a");
@@ -278,7 +283,7 @@ class ConsoleTest {
 
   @Test
   void liveChangesCatchUpAfterAnInterruptionOrReportTheGap() {
-    open("keys?prefix=/gap/");
+    open("keys?prefix=/gap/&tab=live");
     browser.awaitText("/gap/", "Live changes Live");
     browser.click("Pause");
     browser.awaitText("Paused");
@@ -301,7 +306,7 @@ class ConsoleTest {
     etcd.keys().put("/draft", "old");
     open("keys?key=/draft");
     browser.click("Edit");
-    browser.type("Value", "unsaved");
+    browser.write("unsaved");
     etcd.users().enableAuth();
     try (Etcd root = Etcd.connect(Settings.of(member).timeout(Chromium.TIMEOUT).user("root", "pw"))) {
       try {
@@ -316,7 +321,7 @@ class ConsoleTest {
     // This saves the wait for the next poll of the user's rights.
     browser.run("return import('./state/query.js').then((query) => query.refreshAll())");
     browser.awaitText("Authentication off");
-    browser.click("Save");
+    browser.save();
     awaitValue("/draft", "unsaved");
     browser.awaitCount("textarea", 0);
     browser.run("sessionStorage.clear()");
@@ -482,10 +487,10 @@ class ConsoleTest {
     browser.audit("no-leader");
     open("keys?key=/app/config");
     browser.click("Edit");
-    browser.type("Value", "lost");
+    browser.write("{}");
     expectedErrors = refused("kv/txn", 503);
-    browser.click("Save");
-    browser.awaitTextIn("form [role=alert]", "no leader");
+    browser.save();
+    browser.awaitTextIn("dialog [role=alert]", "no leader");
   }
 
   @Test
@@ -526,9 +531,9 @@ class ConsoleTest {
   private static void append(String key, String typed) {
     open("keys?key=" + key);
     browser.click("Edit");
-    browser.awaitCount("textarea:focus", 1);
+    browser.awaitEditor();
     browser.press(Keys.DOWN, Keys.END, typed);
-    browser.click("Save");
+    browser.save();
   }
 
   private static void signIn(String password) {

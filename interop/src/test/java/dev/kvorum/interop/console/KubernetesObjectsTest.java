@@ -11,6 +11,7 @@ import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
@@ -28,6 +29,14 @@ class KubernetesObjectsTest {
   private static final String CONTENT = "[aria-label=Content]";
   private static final String MARKUP = "<img src=x onerror=alert(1)>";
   private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
+
+  /// A ConfigMap with DEFLATE and a Secret without, as the frame code of Kubernetes 1.38 has written them.
+  private static final String DEFLATED =
+      "AGs4cwG+wVSbphDs0zGqQjEQheGthL9O89ppX21rP5IYgrkzFw0ihOzddQhTnvbwfws9+7U+X90N4f1H5tGtIPy73Xu76EnmqFOL"
+          + "TkUWpkdFuPXGzhSdiixm/UyE4dbScGtpuLU0PGa8ETGEhWAQDILBzzGoVtj7GwAA//8=";
+  private static final String STORED =
+      "AGs4cwBXka3QeyJhcGlWZXJzaW9uIjoidjEiLCJraW5kIjoiU2VjcmV0IiwibWV0YWRhdGEiOnsibmFtZSI6ImRiIn0sImRhdGEi"
+          + "OnsicGFzc3dvcmQiOiJhSFZ1ZEdWeU1RPT0ifX0=";
 
   @TempDir static Path directory;
   @AutoClose private static Cluster cluster;
@@ -100,6 +109,25 @@ class KubernetesObjectsTest {
   }
 
   @Test
+  void aCompressedObjectIsShownUnlessItIsDamaged() {
+    String deflated = new String(Base64.getDecoder().decode(DEFLATED), StandardCharsets.ISO_8859_1);
+    put("/compressed/map", deflated);
+    put("/compressed/damaged", deflated.substring(0, deflated.length() - 1));
+    put("/compressed/secret", new String(Base64.getDecoder().decode(STORED), StandardCharsets.ISO_8859_1));
+    open("key=/compressed/map");
+    browser.awaitText("kind: ConfigMap", "long long end", "Size without compression 2.1 kB");
+    browser.click("History");
+    browser.awaitTextIn(".diff .added", "name: big");
+    open("key=/compressed/damaged");
+    browser.awaitText("This compressed object is damaged", "00 6b 38 73 01");
+    assertHidden("key=/compressed/secret", "password: (hidden)");
+    browser.click("Edit");
+    browser.awaitText("The data is hidden");
+    browser.click("Cancel");
+    assertHidden("prefix=/compressed/&tab=history", "password: (hidden)");
+  }
+
+  @Test
   void aMalformedDeepOrLargeObjectIsShownAsBytes() {
     String deep = "";
     for (int i = 0; i < 2_000; i++) {
@@ -145,7 +173,7 @@ class KubernetesObjectsTest {
     open("key=" + key);
     browser.click("Show secret data");
     browser.awaitTextIn(CONTENT, "password: " + base64("hunter2"), "hunter2");
-    assertHidden("prefix=/registry/secrets/", "No changes yet", "Live");
+    assertHidden("prefix=/registry/secrets/&tab=live", "No changes yet", "Live");
     put(key, secret("hunter3"));
     browser.awaitText("Updated");
     assertNoData();
@@ -175,13 +203,13 @@ class KubernetesObjectsTest {
     open("key=/edited");
     browser.awaitTextIn(CONTENT, "kind: Pod");
     browser.click("Edit");
-    browser.click("Save");
+    browser.save();
     eventually(() -> assertThat(etcd.keys().get("/edited").orElseThrow().modRevision()).isGreaterThan(created));
     browser.awaitText("Version 2");
     browser.click("Edit");
-    browser.type("Value", "20");
+    browser.write("20");
     browser.click("As text");
-    browser.type("Value", "kind: Pod");
+    browser.write("kind: Pod");
     browser.click("Save");
     browser.awaitText("Text cannot replace an object");
     browser.click("Cancel");

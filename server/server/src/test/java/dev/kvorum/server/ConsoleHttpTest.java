@@ -61,6 +61,8 @@ class ConsoleHttpTest {
         .contains("Opener-Policy: same-origin");
     assertThat(ask(port, "POST " + SCRIPT, LOCAL)).startsWith("405");
     assertThat(ask(port, "GET /ui", LOCAL)).startsWith("307").contains("Location: ui/");
+    assertThat(ask(port, "GET /", LOCAL)).startsWith("307").contains("Location: ui/");
+    assertThat(ask(METRICS_PORT, "GET /", LOCAL)).startsWith("404");
     assertThat(ask(METRICS_PORT, "GET " + SCRIPT, LOCAL)).startsWith("404");
   }
 

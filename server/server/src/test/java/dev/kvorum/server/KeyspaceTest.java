@@ -111,10 +111,13 @@ class KeyspaceTest {
     VersionsResponse second = keyspace.versions(request.setBeforeRevision(4).build());
 
     assertThat(first.getVersionsList())
+        .allMatch(KeyVersion::hasTime)
+        .map(version -> version.toBuilder().clearTime().build())
         .containsExactly(
             KeyVersion.newBuilder().setRevision(5).setValueBytes(3).build(),
             KeyVersion.newBuilder().setRevision(4).setIsDeletion(true).build());
     assertThat(second.getVersionsList())
+        .map(version -> version.toBuilder().clearTime().build())
         .containsExactly(KeyVersion.newBuilder().setRevision(3).setValueBytes(2).build());
     assertThat(List.of(first.getMore(), second.getMore())).containsExactly(true, false);
   }

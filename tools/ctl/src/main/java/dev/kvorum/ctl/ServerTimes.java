@@ -55,7 +55,8 @@ final class ServerTimes {
           time.number(Pb.RevisionTime.LAST_REVISION), new Entry(time.number(Pb.RevisionTime.FIRST_REVISION), bounds));
     }
     pageStart = revision;
-    pageEnd = page.isEmpty() ? Math.max(revision, response.header().number(Pb.ResponseHeader.REVISION)) : page.lastKey();
+    long newest = isAvailable ? response.header().number(Pb.ResponseHeader.REVISION) : Long.MAX_VALUE;
+    pageEnd = page.isEmpty() ? newest : page.lastKey();
   }
 
   /// The member's clock, or that of this machine if the server has no times.

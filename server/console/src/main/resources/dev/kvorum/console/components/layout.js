@@ -6,7 +6,7 @@ import { dd, div, dl, dt, h1, h2, header, p, section, span } from './elements.js
  * @param {Children[]} actions
  */
 export function pageHeader(title, summary, ...actions) {
-  return header('page-header', div('', h1('', title), p('muted', summary)), div('row', ...actions));
+  return header('page-header', div('', h1('', title), p('muted', summary)), div('row wrap', ...actions));
 }
 
 /**

@@ -140,7 +140,9 @@ function splitLines(text) {
  * @param {string} after
  */
 export function compareTexts(before, after) {
-  return compareLines(splitLines(before), splitLines(after));
+  // A final line end is shown as an empty line only if one side lacks it.
+  const end = [before, after].every((text) => !text || /.\n$/s.test(text)) ? -1 : undefined;
+  return compareLines(splitLines(before.slice(0, end)), splitLines(after.slice(0, end)));
 }
 
 /**

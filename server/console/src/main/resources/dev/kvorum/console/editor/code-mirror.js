@@ -13,7 +13,7 @@ import { t } from '../language/language.js';
 
 /** @import { Format } from './formats.js' */
 
-const MODES = { yaml, json, properties, toml };
+const MODES = { yaml, json: { ...json, tokenTable: { property: tags.propertyName } }, properties, toml };
 
 const COLOURS = HighlightStyle.define([
   { tag: [tags.propertyName, tags.definition(tags.variableName), tags.atom, tags.heading], color: 'var(--accent)' },
@@ -49,6 +49,19 @@ const PHRASES = {
 };
 
 /**
+ * Chromium would copy the colour of replaced text into a style attribute, which the page's policy refuses.
+ * @param {InputEvent} event
+ * @param {EditorView} view
+ */
+function replaceSelection({ inputType, data }, view) {
+  if (inputType !== 'insertText' || !data || view.state.selection.main.empty) {
+    return false;
+  }
+  view.dispatch(view.state.replaceSelection(data), { userEvent: 'input.type', scrollIntoView: true });
+  return true;
+}
+
+/**
  * The editor lives in a shadow root, because only there it sets its styles in a way that the page's policy allows.
  * Tab is not bound, so that the keyboard can leave the editor.
  * @param {HTMLElement} host
@@ -74,6 +87,7 @@ export function createEditor(host, { text, caret, onChange }) {
       bracketMatching(),
       syntaxHighlighting(COLOURS),
       keymap.of([...defaultKeymap.filter(({ key }) => key !== 'Mod-Enter'), ...historyKeymap, ...searchKeymap]),
+      EditorView.domEventHandlers({ beforeinput: replaceSelection }),
       THEME,
       mode.of([]),
       EditorView.updateListener.of(({ docChanged, state }) => {

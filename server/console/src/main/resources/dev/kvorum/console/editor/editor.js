@@ -14,7 +14,7 @@ import { FRAME_MAGIC } from '../data/compression.js';
 import { formatSeconds } from '../data/format.js';
 import { PROTOBUF_MAGIC } from '../data/kubernetes.js';
 import { DiffView } from '../keys/diff-view.js';
-import { hiddenSecret, useSecret } from '../keys/objects.js';
+import { hiddenSecret, useDecompressed, useSecret } from '../keys/objects.js';
 import { t } from '../language/language.js';
 import { useAction } from '../state/query.js';
 import { useStore } from '../state/store.js';
@@ -25,12 +25,19 @@ import { ValueInput } from './value-input.js';
 
 /** @import { Draft } from './drafts.js' */
 
-/** @param {{ name: Bytes, draft: Draft, current: Entry | null, onClose: () => void }} props */
-export function Editor({ name, draft, current, onClose }) {
+/** @typedef {{ name: Bytes, draft: Draft, current: Entry | null, onClose: () => void }} EditorProps */
+
+/** @param {EditorProps} props */
+export function Editor(props) {
+  return useDecompressed([props.draft.base?.value ?? ''], ([plain = '']) => h(EditorForm, { ...props, plain }));
+}
+
+/** @param {EditorProps & { plain: Bytes }} props `plain` is the old value without Kubernetes' compression */
+function EditorForm({ name, draft, current, onClose, plain }) {
   const { start, isBusy, error } = useAction();
   // The version that the conflict shows. Overwriting replaces this version only, and never a later one.
   const [conflict, setConflict] = useState(/** @type {{ theirs: Entry | null } | null} */ (null));
-  const { isHidden } = useSecret(name, [draft.base?.value ?? '']);
+  const { isHidden } = useSecret(name, [plain]);
   const hasDialog = Boolean(useStore(currentDialog));
   const baseText = useMemo(() => decodeText(draft.base?.value ?? '')?.text, [draft.base]);
   const format = isText(draft) ? (draft.format ?? guessFormat(name, baseText || draft.text)) : 'text';

@@ -63,7 +63,7 @@ export function RevisionItem({ prefix, changes, compacted, mayUndo }) {
     isOpen && !isCompacted
       ? h(Differences, { prefix, revision, first: keys[0]?.key, count })
       : [
-          keys.map(({ key, kind = 'UPDATED' }) => keyRow(fromBase64(key), kind, revision)),
+          keys.map(({ key, kind }) => keyRow(fromBase64(key), kind ?? 'UPDATED', revision)),
           (count > keys.length || !isCompacted) &&
             div(
               'pager',

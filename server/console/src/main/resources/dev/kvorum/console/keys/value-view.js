@@ -27,7 +27,7 @@ function kubernetesFacts(stored, value) {
     return [
       ['Kubernetes', t('Encrypted object')],
       [t('Provider'), shortKey(encryption.provider)],
-      [t('Name of the encryption key'), shortKey(encryption.keyName)],
+      [t('Key name'), shortKey(encryption.keyName)],
     ];
   }
   const identity = identityOf(value);

@@ -214,6 +214,7 @@ export const CHINESE = {
   'It was written later, at revision {0}.': '它后来在修订版本 {0} 被再次写入。',
   'Its lease is gone.': '它的租约已失效。',
   Key: '键',
+  'Key name': '加密密钥名称',
   Keys: '键',
   'Keys that you may read appear here, grouped by prefix.': '你有权读取的键会按前缀分组显示在这里。',
   'Keys were added after the count, so nothing was deleted. Check the new count.':
@@ -265,7 +266,6 @@ export const CHINESE = {
   'Move {0}': '移动 {0}',
   'Moved {0}': '已移动 {0}',
   Name: '名称',
-  'Name of the encryption key': '加密密钥名称',
   Namespace: '命名空间',
   'New key': '新建键',
   'New prefix': '新前缀',

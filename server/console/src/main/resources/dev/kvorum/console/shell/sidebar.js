@@ -43,7 +43,7 @@ export function Sidebar({ page, onSignIn, onSignOut }) {
   );
   return header(
     'sidebar',
-    div('brand', img({ src: 'logo.svg', alt: '', width: 26, height: 26 }), 'Kvorum'),
+    div('brand', img({ src: 'logo.svg', alt: '', width: 26, height: 26 }), span('grow', 'Kvorum'), languageSwitch()),
     nav({ 'aria-label': t('Pages') }, links),
     a(
       { class: 'connection', href: pageUrl('') },
@@ -53,7 +53,6 @@ export function Sidebar({ page, onSignIn, onSignOut }) {
     div(
       'account',
       span('grow clip muted', hasAuth ? nameText(user) : t('Authentication off')),
-      languageSwitch(),
       iconButton('theme', themeTitle, toggleTheme),
       onSignIn && iconButton('user', t('Sign in with a password'), () => confirmSignOut(onSignIn)),
       onSignOut && iconButton('leave', t('Sign out'), () => confirmSignOut(onSignOut)),
