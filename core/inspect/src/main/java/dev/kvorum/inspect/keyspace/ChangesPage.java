@@ -12,6 +12,7 @@ import dev.kvorum.state.keys.KeyChange;
 import dev.kvorum.state.keys.KeyCursor;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
+import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -19,7 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Answers one `Changes` request from the key index. So the work depends on the number of keys under the prefix, and
-/// not on the changes of other prefixes. One walk finds the revisions of the page, and a second one their keys.
+/// not on the changes of other prefixes. It finds the revisions of the page first, and then their keys.
 final class ChangesPage {
   private static final int KEYS_PER_REVISION = 10;
 
@@ -55,9 +56,24 @@ final class ChangesPage {
     return page;
   }
 
+  /// A revision below the newest `count`, from the last change of each key alone. Without it, keys that were written in
+  /// their order would each replace all revisions that were found before them.
+  private long lowerBound(int count) {
+    long[] newest = new long[count]; // ascending
+    for (KeyCursor cursor = new KeyCursor(view, ranges, Bytes.EMPTY); cursor.next(); ) {
+      long revision = cursor.lastChange(newestRevision);
+      int above = revision <= newest[0] ? 0 : -1 - Arrays.binarySearch(newest, revision);
+      if (above > 0) {
+        System.arraycopy(newest, 1, newest, 0, above - 1);
+        newest[above - 1] = revision;
+      }
+    }
+    return Math.max(afterRevision, newest[0] - 1);
+  }
+
   private NavigableSet<Long> newestRevisions(int count) {
     NavigableSet<Long> revisions = new TreeSet<>();
-    long after = afterRevision;
+    long after = lowerBound(count);
     for (KeyCursor cursor = new KeyCursor(view, ranges, Bytes.EMPTY); cursor.next(); ) {
       for (KeyChange change : cursor.changes(after, newestRevision, count)) {
         if (revisions.add(change.revision()) && revisions.size() > count) {

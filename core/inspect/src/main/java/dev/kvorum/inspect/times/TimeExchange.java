@@ -58,9 +58,10 @@ final class TimeExchange {
         local.asking(TIMES.question(TimesQuery.newBuilder().setFromRevision(fromRevision).build()), TIMEOUT_NANOS),
         local.loop(),
         answer -> {
-          if (answer instanceof Survey.Given<PeerTimes>(ClusterMember member, PeerTimes times)
-              && times.getMemberId() == member.id()
+          if (answer instanceof Survey.Given<PeerTimes> given
+              && given.value().getMemberId() == given.member().id()
               && local.world().clock().nanos() - askedNanos <= TIMEOUT_NANOS) {
+            PeerTimes times = given.value();
             answers.add(
                 new Answer(times, clock.offsetOf(times.getMachineMillis()), clock.offsetOf(times.getNowMillis())));
           }

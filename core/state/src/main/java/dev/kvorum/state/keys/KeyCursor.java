@@ -65,6 +65,17 @@ public final class KeyCursor {
     return walk.sums(rev);
   }
 
+  /// The revision of the key's last change up to `revision`, or 0 if that is none or may be compacted. It creates no
+  /// object for a key that has not changed since.
+  public long lastChange(long revision) {
+    long newest = walk.newestMain();
+    if (newest > Math.min(revision, view.currentRevision())) {
+      List<KeyChange> earlier = changes(0, revision, 1);
+      newest = earlier.isEmpty() ? 0 : earlier.getFirst().revision();
+    }
+    return newest < view.compactRevision() ? 0 : newest;
+  }
+
   /// The key's changes in the revisions above `after` and up to `revision`, as [KeyChange#list] gives them.
   public List<KeyChange> changes(long after, long revision, int limit) {
     return walk.newestMain() <= after ? List.of() : KeyChange.list(view, walk.entry(), after, revision, limit);
