@@ -27,8 +27,18 @@ const KINDS = {
   DELETED: () => badge('critical', t('Deleted')),
 };
 
-/** The differences of a page are loaded one after another, so that they take one place in the member's queue. */
-let lastLoad = Promise.resolve();
+/** The last load of each lane. A page loads only four differences at a time, because the member's queue is short. */
+const lanes = Array.from({ length: 4 }, () => /** @type {Promise<unknown>} */ (Promise.resolve()));
+
+/**
+ * @template T
+ * @param {() => Promise<T>} load
+ */
+function inNextLane(load) {
+  const loading = (lanes.shift() ?? Promise.resolve()).then(load);
+  lanes.push(loading.catch(() => undefined));
+  return loading;
+}
 
 /**
  * @param {Bytes} key
@@ -86,14 +96,8 @@ function Differences({ prefix, revision, first, count }) {
   };
   /** @type {Query<Api.Calls['inspect/differences'][1]>} */
   const query = useQuery(
-    async (signal, known) => {
-      const load = lastLoad.then(() => known ?? (signal.aborted ? {} : call('inspect/differences', request)));
-      lastLoad = load.then(
-        () => undefined,
-        () => undefined,
-      );
-      return load;
-    },
+    async (signal, known) =>
+      known ?? inNextLane(async () => (signal.aborted ? {} : call('inspect/differences', request))),
     [cursor.start],
   );
   return whenLoaded(query, ({ differences = [], next }) => [
