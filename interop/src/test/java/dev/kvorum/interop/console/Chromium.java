@@ -41,9 +41,14 @@ final class Chromium {
             .withTimeout(TIMEOUT)
             .build();
     ChromeDriver driver = new ChromeDriver(service, options);
+    resize(driver, false);
+    return driver;
+  }
+
+  static void resize(ChromeDriver driver, boolean isNarrow) {
     driver.executeCdpCommand(
         "Emulation.setDeviceMetricsOverride",
-        Map.of("width", 1280, "height", 800, "deviceScaleFactor", 1, "mobile", false));
-    return driver;
+        Map.of(
+            "width", isNarrow ? 480 : 1280, "height", isNarrow ? 1400 : 800, "deviceScaleFactor", 1, "mobile", false));
   }
 }

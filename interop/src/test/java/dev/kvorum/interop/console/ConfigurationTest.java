@@ -208,7 +208,7 @@ class ConfigurationTest {
     browser.press(Keys.END, added);
     browser.awaitTextIn(".problem", "not valid " + format);
     browser.click("Save");
-    browser.awaitTextIn("dialog", "Save invalid text?", "not valid " + format, "+ " + valid + added);
+    browser.awaitTextIn("dialog", "Save in spite of this problem?", "not valid " + format, "+ " + valid + added);
     assertThat(server.stored("/valid/" + name).text()).isEqualTo(valid);
     browser.click("Save anyway");
     browser.awaitText("Version 2");
@@ -236,9 +236,33 @@ class ConfigurationTest {
   @Test
   void encodingsAndMixedLineEndsStayAsTheyWere() {
     assertKeeps(Charset.forName("GBK"), "名称=订单服务\r\n", "，中");
-    assertKeeps(ISO_8859_1, "city=Köln\n", " Süd");
+    assertKeeps(ISO_8859_1, "name=Größe\n", " München");
     assertKeeps(UTF_16LE, "\ufeffname=é\r\n", "中");
     assertKeeps(UTF_8, "a=1\nb=2\r\nc=3\r", "0");
+  }
+
+  @Test
+  void aByteOrderMarkStaysInFrontOfReplacedText() {
+    etcd.keys().put(Bytes.of("/marked"), Bytes.of("\ufeffold".getBytes(UTF_16LE)));
+    edit("/marked");
+    browser.write("new");
+    browser.save();
+    browser.awaitText("Version 2");
+    assertThat(server.stored("/marked").value().toByteArray()).isEqualTo("\ufeffnew".getBytes(UTF_16LE));
+  }
+
+  @Test
+  void legalYamlThatLosesASettingIsReported() {
+    String script =
+        "return import('./editor/formats.js').then(({ findNewProblem }) => findNewProblem('yaml', ...arguments))"
+            + ".then((problem) => problem?.message ?? '')";
+    server.open("");
+    for (String text : List.of("s:\n\u00a0\u00a0port: 1", "s:\n  port：1\n", "s:\n  port:1\n", "a=1\nb=2")) {
+      assertThat(String.valueOf(browser.run(script, "s: 1", text))).as(text).contains("may be a mistake");
+      assertThat(browser.run(script, text, text + " ")).isEqualTo("");
+      assertThat(String.valueOf(browser.run(script, text, "a: \""))).contains("not valid");
+    }
+    assertThat(browser.run(script, "s: 1", "url:\n  http://a:1\nnote: |\n  a=1\nb: 名：x\n")).isEqualTo("");
   }
 
   private static void assertKeeps(Charset charset, String text, String addedToFirstLine) {
@@ -288,7 +312,16 @@ class ConfigurationTest {
     browser.type("New prefix", "/list/test/");
     browser.click("Move 2 keys");
     browser.awaitTextIn("h2", "/list/test/");
+    browser.click("History");
+    browser.click("Undo");
+    browser.awaitTextIn("dialog", "also changed 2 keys outside the prefix");
+    browser.click("Undo the whole revision");
+    browser.awaitTextIn("dialog", "Create 2, overwrite 0, delete 2");
+    etcd.keys().put("/list/test/gone", "");
+    server.open("keys?prefix=/list/test/");
     browser.tick("Select /list/test/b");
+    browser.tick("Select /list/test/gone");
+    etcd.keys().delete("/list/test/gone");
     browser.click("Delete");
     browser.click("Delete 1 key");
     server.awaitContents("/list/", "dev/a=a", "dev/b=b", "dev/c=c", "test/a=a");
@@ -356,7 +389,7 @@ class ConfigurationTest {
   void servicesAreShownWithTheirInstancesAndDepartures() throws IOException {
     etcd.keys().put("discovery/gone/1", "{\"Op\":0,\"Addr\":\"10.0.0.9:80\",\"Metadata\":null}");
     etcd.keys().delete("discovery/gone/1");
-    etcd.keys().put("discovery/config/x", "{\"peer\":{\"Addr\":\"not an instance\"}}");
+    etcd.keys().put("discovery/config/x", "{\"Addr\":\"not an instance\"}");
     etcd.keys().put("discovery/api/static", "{\"Op\":0,\"Addr\":\"10.0.0.1:80\",\"Metadata\":\"" + MARKUP + "\"}");
     try (Lease lease = etcd.leases().keep(Duration.ofMinutes(10))) {
       String record = "{\"Op\":0,\"Addr\":\"10.0.0.2:80\",\"Metadata\":{\"zone\":\"north\",\"weight\":3}}";

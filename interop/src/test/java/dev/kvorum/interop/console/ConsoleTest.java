@@ -128,6 +128,7 @@ class ConsoleTest {
   }
 
   @Test
+  @Order(Order.DEFAULT + 1) // late, because its transactions would fill the list of the slowest requests
   void activityShowsTheDelayedClients() throws IOException {
     // While there is a lease, at most 16 transactions that compare 32,768 keys are in the log.
     KeyRange flood = KeyRange.prefix("/flood/");
@@ -204,7 +205,6 @@ class ConsoleTest {
     browser.tabTo("button", "Save");
     browser.press(Keys.ENTER);
     browser.awaitTextIn("dialog", "+ older");
-    browser.tabTo("button", "Save");
     browser.press(Keys.ENTER);
     awaitValue("keyboard", "older");
     browser.tabTo("button", "Delete");

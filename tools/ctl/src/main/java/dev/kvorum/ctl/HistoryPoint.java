@@ -32,8 +32,8 @@ sealed interface HistoryPoint {
         return parse(text.strip(), nowMillis, zone);
       } catch (ParseException e) {
         throw new ArgumentsException(
-            "--" + flag + " must be a revision, a time such as 14:30 or 2026-03-01T14:30, or an age such as 2h: "
-                + e.getMessage());
+            "--" + flag + " must be " + (flag.equals("since") ? "" : "a revision, ")
+                + "a time such as 14:30 or 2026-03-01T14:30, or an age such as 2h: " + e.getMessage());
       }
     }
 

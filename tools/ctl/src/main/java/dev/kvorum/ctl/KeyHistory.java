@@ -186,7 +186,11 @@ final class KeyHistory {
       case HistoryPoint.Revision(long revision) -> reached(revision);
       case HistoryPoint.Time time -> {
         long millis = millisOf(time);
-        yield TimeSearch.run(this, time.flag(), millis, boundsAt(millis));
+        long revision = TimeSearch.run(this, millis, boundsAt(millis));
+        // A time of day can mean yesterday, and the user's zone can be another than they think.
+        String when = ChangeTime.text(millis, ZoneId.systemDefault());
+        call.err().line("--" + time.flag() + " is " + when + ", at revision " + revision + ".").flush();
+        yield revision;
       }
     };
   }

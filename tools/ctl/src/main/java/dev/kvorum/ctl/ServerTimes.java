@@ -3,6 +3,7 @@ package dev.kvorum.ctl;
 import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
+import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.ToolException;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -61,7 +62,7 @@ final class ServerTimes {
 
   /// The member's clock, or that of this machine if the server has no times.
   long nowMillis() throws ToolException, WireFormatException, InterruptedException {
-    long millis = ask(new ProtoWriter(0)).number(Pb.TimesResponse.NOW_MILLIS);
+    long millis = askAnyEndpoint(new ProtoWriter(0)).number(Pb.TimesResponse.NOW_MILLIS);
     return isAvailable ? millis : System.currentTimeMillis();
   }
 
@@ -69,7 +70,7 @@ final class ServerTimes {
   @Nullable Bounds revisionAt(long millis) throws ToolException, WireFormatException, InterruptedException {
     ProtoWriter request = new ProtoWriter(16);
     request.number(Pb.TimesRequest.TIME_MILLIS, Math.max(1, millis));
-    Message response = ask(request);
+    Message response = askAnyEndpoint(request);
     long highest = response.number(Pb.TimesResponse.HIGHEST_REVISION);
     boolean isNewest = highest == response.header().number(Pb.ResponseHeader.REVISION);
     return isAvailable
@@ -80,6 +81,19 @@ final class ServerTimes {
   /// Makes all later calls answer without the server.
   void disable() {
     isAvailable = false;
+  }
+
+  /// In a cluster that also has etcd members, this looks for a Kvorum member, which can take a while.
+  private Message askAnyEndpoint(ProtoWriter request) throws ToolException, InterruptedException {
+    try {
+      return isAvailable ? session.inspect(METHOD, request) : Message.EMPTY;
+    } catch (ToolException e) {
+      if (e.status() != ExitStatus.BAD_FEATURE) {
+        throw e;
+      }
+      isAvailable = false;
+      return Message.EMPTY;
+    }
   }
 
   private Message ask(ProtoWriter request) throws ToolException, InterruptedException {

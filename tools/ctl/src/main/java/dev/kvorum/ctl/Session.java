@@ -164,10 +164,13 @@ final class Session implements AutoCloseable {
     return kvorumOnly.inspect(method, request);
   }
 
-  /// As [#inspect], but tries no other endpoint.
+  /// As [#inspect], but does not look for another endpoint.
   ///
   /// @return null if the server does not have the method
   @Nullable Message inspectIfServed(String method, ProtoWriter request) throws ToolException, InterruptedException {
+    if (kvorumOnly != null) {
+      return kvorumOnly.inspectIfServed(method, request);
+    }
     try {
       return new Message(await(calls.ask("inspectpb." + method, request.toByteArray(), patience()), patience()));
     } catch (CallException e) {

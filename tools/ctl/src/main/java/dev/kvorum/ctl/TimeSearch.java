@@ -21,8 +21,7 @@ final class TimeSearch {
     this.found = highest;
   }
 
-  /// @param flag the name of the flag that has the time
-  static long run(KeyHistory history, String flag, long millis, ServerTimes.Bounds bounds)
+  static long run(KeyHistory history, long millis, ServerTimes.Bounds bounds)
       throws ToolException, IOException, InterruptedException {
     TimeSearch search = new TimeSearch(millis, bounds.highest());
     history.changes(bounds.lowest() + 1, bounds.highest(), search::visit);
@@ -30,7 +29,7 @@ final class TimeSearch {
       throw new ToolException(
           ExitStatus.ERROR,
           "the revision at " + ChangeTime.text(millis, ZoneId.systemDefault()) + " is unknown: " + reason(search.doubt)
-              + ". Give --" + flag + " a revision from `etcdctl history`, or add --backup-url");
+              + ". Name a revision from `etcdctl history`, or add --backup-url");
     }
     return search.found;
   }

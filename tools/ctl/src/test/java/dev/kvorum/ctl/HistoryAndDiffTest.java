@@ -65,8 +65,9 @@ class HistoryAndDiffTest {
     assertThat(etcdctl.run("history a/1 --to 2 -w json").out()).contains("\"time\":\"" + inUtc);
     assertPrints("history a/ --to " + time, "2 @ PUT \"a/1\" \"one\"\n");
     assertThat(etcdctl.run("history a/ --since 2h")).isEqualTo(etcdctl.run("history a/"));
-    assertThat(etcdctl.run("diff a/ --since " + time)).isEqualTo(etcdctl.run("diff a/ --from 2"));
-    assertThat(etcdctl.run("revert a/ --dry-run --to " + time)).isEqualTo(etcdctl.run("revert a/ --dry-run --to 2"));
+    assertThat(etcdctl.run("diff a/ --since " + time))
+        .isEqualTo(new Outcome(0, etcdctl.run("diff a/ --from 2").out(), "--since is " + time + ", at revision 2.\n"));
+    assertThat(etcdctl.run("revert a/ --dry-run --to " + time).err()).contains("after revision 2 through 3");
     assertThat(etcdctl.run("revert a/ --yes --since " + time).out()).endsWith("Reverted 2 keys, skipped 0\n");
     assertPrints("get a/ --prefix", "a/1\none\n");
   }

@@ -19,6 +19,9 @@ final class ClusterClock {
   private volatile long offsetMillis;
   /// The offset of this machine's clock at the last adjustment.
   private long machineOffsetMillis;
+  /// Whether a peer's clock has agreed with this one since the start.
+  private boolean isConfirmed;
+  private long doubtMillis;
 
   ClusterClock(Clock clock) {
     this.clock = clock;
@@ -58,7 +61,14 @@ final class ClusterClock {
     long before = offsetMillis;
     machineOffsetMillis = own;
     offsetMillis = agree(best, own) ? own : best; // a peer's reading includes the delay of the network
+    isConfirmed |= peerOffsetsMillis.stream().anyMatch(this::agreesWith);
+    doubtMillis = isConfirmed || peerOffsetsMillis.isEmpty() ? 0 : peerOffsetsMillis.getFirst() - offsetMillis;
     return offsetMillis - before;
+  }
+
+  /// How far a peer's clock is ahead, if nothing tells which of the two is right. Otherwise 0.
+  long doubtMillis() {
+    return doubtMillis;
   }
 
   private static boolean agree(long oneMillis, long otherMillis) {

@@ -24,6 +24,8 @@ final class TimeKeeping {
   private volatile Recorded recorded;
   /// The upper bound for all revisions that the member has.
   private volatile long latestMillis;
+  /// The true time may be this much later than the clock shows, or earlier if it is negative.
+  private volatile long doubtMillis;
   private long revision;
   private long spanEndMillis;
   private boolean isConfirmed;
@@ -53,7 +55,8 @@ final class TimeKeeping {
   }
 
   private Span openSpan(Recorded now, long lastRevision) {
-    return new Span(lastRevision, now.earliestMillis(), Math.max(latestMillis, now.earliestMillis()));
+    return new Span(lastRevision, now.earliestMillis(), Math.max(latestMillis, now.earliestMillis()))
+        .widenedBy(doubtMillis);
   }
 
   void reached(long newRevision, long nowMillis) {
@@ -91,6 +94,16 @@ final class TimeKeeping {
     recorded = new Recorded(spans().widenedAfter(lastRevisionOfOldClock, stepMillis), open.earliestMillis());
     lastRevisionOfOldClock = spans().lastRevision();
     spanEndMillis += stepMillis;
+  }
+
+  /// Widens the coming times, so that they hold by either of two clocks. A new doubt also widens those since the start.
+  ///
+  /// @param millis how far the other clock is ahead; 0 ends the doubt
+  void doubt(long millis) {
+    if (millis != 0 && doubtMillis == 0) {
+      clockStepped(millis);
+    }
+    doubtMillis = millis;
   }
 
   void narrowBy(SpanList ofPeer) {

@@ -137,6 +137,7 @@ public final class TimeRecorder {
       keeping.clockStepped(stepMillis);
       examinedRevision = 0;
     }
+    keeping.doubt(clock.doubtMillis());
   }
 
   private void save() {

@@ -31,6 +31,7 @@ class ClusterClockTest {
   @Test
   void aStepOfOneMachineChangesNothingWhileAPeerAgreesWithTheOldTime() {
     ClusterClock clock = start();
+    clock.adjust(List.of(TRUE_MILLIS));
     machineMillis += HOUR;
     assertThat(clock.hasMachineClockStepped()).isTrue();
     assertThat(clock.nowMillis()).isEqualTo(TRUE_MILLIS);
@@ -38,6 +39,7 @@ class ClusterClockTest {
     assertThat(clock.adjust(List.of(TRUE_MILLIS, TRUE_MILLIS))).isZero();
     assertThat(clock.adjust(List.of(TRUE_MILLIS))).isZero();
     assertThat(clock.hasMachineClockStepped()).isFalse();
+    assertThat(clock.doubtMillis()).isZero();
   }
 
   @Test
@@ -47,6 +49,17 @@ class ClusterClockTest {
     assertThat(clock.adjust(List.of(TRUE_MILLIS, TRUE_MILLIS + HOUR - 40))).isEqualTo(HOUR);
     machineMillis -= HOUR;
     assertThat(clock.adjust(List.of())).isEqualTo(-HOUR);
+  }
+
+  @Test
+  void aNewClockThatItsOnlyPeerContradictsIsInDoubt() {
+    machineMillis += HOUR;
+    ClusterClock clock = start();
+    assertThat(clock.adjust(List.of(TRUE_MILLIS))).isZero();
+    assertThat(clock.doubtMillis()).isEqualTo(-HOUR);
+
+    assertThat(clock.adjust(List.of(TRUE_MILLIS, TRUE_MILLIS))).isEqualTo(-HOUR);
+    assertThat(clock.doubtMillis()).isZero();
   }
 
   @Test

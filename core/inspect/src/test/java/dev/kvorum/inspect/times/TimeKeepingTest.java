@@ -81,6 +81,19 @@ class TimeKeepingTest {
   }
 
   @Test
+  void timesHoldByBothClocksWhileOneIsInDoubt() {
+    TimeKeeping keeping = startedAt(1);
+    keeping.reached(2, START + 100);
+    keeping.doubt(-60_000);
+    keeping.confirmed(2, START + 1_000, START + 1_000);
+    keeping.doubt(-60_001);
+    keeping.reached(3, START + 1_200);
+
+    assertThat(shown(keeping, 2)).containsExactly(-60_000L, 100L);
+    assertThat(shown(keeping, 3)).containsExactly(-59_001L, 1_200L);
+  }
+
+  @Test
   void revisionsThatTheClusterHasLostDoNotKeepTheirTimes() {
     TimeKeeping first = startedAt(1);
     first.reached(2, START + 100);

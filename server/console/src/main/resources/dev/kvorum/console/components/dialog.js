@@ -30,10 +30,12 @@ route.addEventListener('change', closeDialog);
  * @typedef {object} DialogProps
  * @property {string} title
  * @property {string} action the label of the submit button
- * @property {(values: FormValues) => unknown} onSubmit if it fails, the dialog stays open and shows the error
+ * @property {(values: FormValues) => unknown} [onSubmit] if it fails, the dialog stays open and shows the error. A
+ *   dialog without it only informs.
  * @property {string} [done] the message after a success
  * @property {boolean} [destroys]
  * @property {boolean} [disabled]
+ * @property {boolean} [focusesAction] whether Enter confirms at once
  * @property {Children} [children]
  */
 
@@ -41,7 +43,7 @@ route.addEventListener('change', closeDialog);
  * The focus starts in the first field or on "Cancel", and returns to where it was.
  * @param {DialogProps} props
  */
-export function FormDialog({ title, action, onSubmit, done, destroys, disabled = false, children }) {
+export function FormDialog({ title, action, onSubmit, done, destroys, disabled = false, focusesAction, children }) {
   const ref = useRef(/** @type {HTMLDialogElement | null} */ (null));
   const { start, isBusy, error } = useAction();
   useLayoutEffect(() => {
@@ -52,7 +54,7 @@ export function FormDialog({ title, action, onSubmit, done, destroys, disabled =
   async function submit(values) {
     const opened = currentDialog.value;
     try {
-      await onSubmit(values);
+      await onSubmit?.(values);
     } finally {
       refreshAll();
     }
@@ -82,8 +84,16 @@ export function FormDialog({ title, action, onSubmit, done, destroys, disabled =
       div(
         'row wrap end dialog-actions',
         error && notice('critical', error.message),
-        textButton(t('Cancel'), () => ref.current?.close(), { disabled: isBusy }),
-        button({ class: `button ${destroys ? 'danger' : 'primary'}`, disabled, 'aria-busy': isBusy }, action),
+        onSubmit && textButton(t('Cancel'), () => ref.current?.close(), { disabled: isBusy }),
+        button(
+          {
+            class: `button ${destroys ? 'danger' : 'primary'}`,
+            disabled,
+            autofocus: focusesAction,
+            'aria-busy': isBusy,
+          },
+          action,
+        ),
       ),
     ),
   );

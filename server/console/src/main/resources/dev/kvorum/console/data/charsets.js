@@ -88,11 +88,19 @@ export function decodeText(bytes) {
   if (CONTROL.test(bytes)) {
     return null;
   }
-  // Common Chinese characters have two high bytes. Western text has few high bytes, and mostly single ones.
+  // Common Chinese characters have two high bytes. Western text has few high bytes, and only inside its words.
   const high = bytes.match(/[\x80-\xff]/g)?.length ?? 0;
-  const paired = 2 * (bytes.match(/[\xa1-\xfe]{2}/g)?.length ?? 0);
+  const paired = bytes.match(/[\xa1-\xfe]{4,}|(?<![A-Za-z])[\xa1-\xfe]{2}(?![A-Za-z])/g)?.join('').length ?? 0;
   return (
-    (paired >= 0.8 * high ? decodeExactly(bytes, 'GBK') : null) ??
+    (paired >= 0.6 * high ? decodeExactly(bytes, 'GBK') : null) ??
     (high <= 0.3 * bytes.length ? decodeExactly(bytes, 'Windows-1252') : null)
   );
+}
+
+/**
+ * Whether each line end of the text is CRLF.
+ * @param {string} text
+ */
+export function hasOnlyCrlf(text) {
+  return !/[\r\n]/.test(text.replaceAll('\r\n', ''));
 }

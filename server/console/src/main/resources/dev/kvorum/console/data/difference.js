@@ -1,5 +1,5 @@
 import { diffArrays } from 'diff';
-import { decodeText } from './charsets.js';
+import { decodeText, hasOnlyCrlf } from './charsets.js';
 import { plural } from './format.js';
 import { HEX_ROW_BYTES, hexDump } from './hex.js';
 import { indentJson, isJsonDocument } from './json.js';
@@ -165,8 +165,7 @@ export function compareValues(before, after) {
     }
   }
   // Carriage returns are shown only if they can be part of the change.
-  const hasOnlyCrlf = [oldText, newText].every((text) => !/[\r\n]/.test(text.replaceAll('\r\n', '')));
-  return hasOnlyCrlf
+  return [oldText, newText].every(hasOnlyCrlf)
     ? compareTexts(oldText.replaceAll('\r', ''), newText.replaceAll('\r', ''))
     : compareTexts(oldText, newText);
 }

@@ -31,7 +31,12 @@ const THEME = EditorView.theme({
   '.cm-lineNumbers .cm-gutterElement': { minWidth: '44px', padding: '0 8px 0 12px' },
   '.cm-specialChar': { color: 'var(--critical)' },
   '.cm-panels': { borderColor: 'var(--border)', background: 'var(--subtle)', color: 'inherit' },
-  '.cm-button, .cm-textfield, .cm-search [name=close]': { background: 'var(--surface)', color: 'inherit' },
+  '.cm-button, .cm-textfield, .cm-search [name=close]': {
+    background: 'var(--surface)',
+    color: 'inherit',
+    font: 'inherit',
+  },
+  '.cm-panel.cm-search label': { fontSize: 'inherit' },
 });
 
 const PHRASES = {
@@ -82,7 +87,7 @@ export function createEditor(host, { text, caret, onChange }) {
       EditorView.contentAttributes.of({ 'aria-label': t('Value'), tabindex: '0' }),
       EditorView.lineWrapping,
       lineNumbers(),
-      highlightSpecialChars(),
+      highlightSpecialChars({ addSpecialChars: /[\u00a0\u2000-\u200a]/ }),
       history(),
       bracketMatching(),
       syntaxHighlighting(COLOURS),

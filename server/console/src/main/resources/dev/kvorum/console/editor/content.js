@@ -1,4 +1,4 @@
-import { decodeText, encodeText } from '../data/charsets.js';
+import { decodeText, encodeText, hasOnlyCrlf } from '../data/charsets.js';
 import { formatHex, parseHex } from '../data/hex.js';
 import { t } from '../language/language.js';
 
@@ -10,19 +10,23 @@ import { t } from '../language/language.js';
  * @property {'lf' | 'crlf' | 'hex' | 'bytes'} encoding with `crlf`, the text has LF in place of each CRLF. `bytes` is
  *   for binary data that is too large to edit in hexadecimal, and can only be replaced.
  * @property {Charset} charset
- * @property {string} text
+ * @property {string} text without a byte order mark, which editing could move or delete
+ * @property {boolean} hasMark
  */
 
 const MAX_HEX_BYTES = 128 * 1024;
+const BYTE_ORDER_MARK = '\ufeff';
 
 /**
  * @param {{ text: string, charset: Charset }} decoded
  * @returns {Content}
  */
-export function textContent({ text, charset }) {
-  return text.includes('\r') && !/[\r\n]/.test(text.replaceAll('\r\n', ''))
-    ? { encoding: 'crlf', charset, text: text.replaceAll('\r\n', '\n') }
-    : { encoding: 'lf', charset, text };
+export function textContent({ text: whole, charset }) {
+  const hasMark = whole.startsWith(BYTE_ORDER_MARK);
+  const text = whole.slice(hasMark ? 1 : 0);
+  return hasOnlyCrlf(text) && text.includes('\r')
+    ? { encoding: 'crlf', charset, hasMark, text: text.replaceAll('\r\n', '\n') }
+    : { encoding: 'lf', charset, hasMark, text };
 }
 
 /**
@@ -35,8 +39,8 @@ export function toContent(value, wantsHex = false) {
     return textContent(decoded);
   }
   return value.length <= MAX_HEX_BYTES
-    ? { encoding: 'hex', charset: 'UTF-8', text: formatHex(value) }
-    : { encoding: 'bytes', charset: 'UTF-8', text: value };
+    ? { encoding: 'hex', charset: 'UTF-8', hasMark: false, text: formatHex(value) }
+    : { encoding: 'bytes', charset: 'UTF-8', hasMark: false, text: value };
 }
 
 /** @param {Content} content */
@@ -48,12 +52,13 @@ export function isText({ encoding }) {
  * Returns null for malformed hexadecimal, and for a character that the charset lacks.
  * @param {Content} content
  */
-export function contentBytes({ encoding, charset, text }) {
+export function contentBytes({ encoding, charset, hasMark, text }) {
+  const mark = hasMark ? BYTE_ORDER_MARK : '';
   switch (encoding) {
     case 'lf':
-      return encodeText(text, charset);
+      return encodeText(mark + text, charset);
     case 'crlf':
-      return encodeText(text.replaceAll('\n', '\r\n'), charset);
+      return encodeText(mark + text.replaceAll('\n', '\r\n'), charset);
     case 'hex':
       return parseHex(text);
     case 'bytes':

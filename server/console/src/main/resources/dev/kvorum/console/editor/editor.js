@@ -9,7 +9,6 @@ import { submitHandler } from '../components/form.js';
 import { keyText } from '../components/names.js';
 import { notice } from '../components/states.js';
 import { showToast } from '../components/toast.js';
-import { decodeText } from '../data/charsets.js';
 import { FRAME_MAGIC } from '../data/compression.js';
 import { formatSeconds } from '../data/format.js';
 import { PROTOBUF_MAGIC } from '../data/kubernetes.js';
@@ -18,9 +17,9 @@ import { hiddenSecret, useDecompressed, useSecret } from '../keys/objects.js';
 import { t } from '../language/language.js';
 import { useAction } from '../state/query.js';
 import { useStore } from '../state/store.js';
-import { isText, requireBytes } from './content.js';
+import { isText, requireBytes, toContent } from './content.js';
 import { dropIfUnmodified, isModified, setDraft } from './drafts.js';
-import { findProblem, guessFormat } from './formats.js';
+import { findNewProblem, guessFormat } from './formats.js';
 import { ValueInput } from './value-input.js';
 
 /** @import { Draft } from './drafts.js' */
@@ -39,7 +38,10 @@ function EditorForm({ name, draft, current, onClose, plain }) {
   const [conflict, setConflict] = useState(/** @type {{ theirs: Entry | null } | null} */ (null));
   const { isHidden } = useSecret(name, [plain]);
   const hasDialog = Boolean(useStore(currentDialog));
-  const baseText = useMemo(() => decodeText(draft.base?.value ?? '')?.text, [draft.base]);
+  const baseText = useMemo(() => {
+    const content = toContent(draft.base?.value ?? '');
+    return isText(content) ? content.text : '';
+  }, [draft.base]);
   const format = isText(draft) ? (draft.format ?? guessFormat(name, baseText || draft.text)) : 'text';
 
   useLayoutEffect(() => () => dropIfUnmodified(name), []);
@@ -76,17 +78,16 @@ function EditorForm({ name, draft, current, onClose, plain }) {
         t('Text cannot replace an object that Kubernetes has stored as protobuf. Change it with kubectl.'),
       );
     }
-    // Text that was not valid before may not be meant to have this format.
-    const wasValid = !baseText || !(await findProblem(format, baseText));
-    const problem = wasValid && (await findProblem(format, draft.text));
+    const problem = await findNewProblem(format, baseText, draft.text);
     ask(
       {
-        title: problem ? t('Save invalid text?') : t('Save these changes?'),
+        title: problem ? t('Save in spite of this problem?') : t('Save these changes?'),
         action: problem ? t('Save anyway') : t('Save'),
         destroys: Boolean(problem),
+        focusesAction: !problem,
         onSubmit: () => write(expected, value),
       },
-      problem && notice('critical', problem),
+      problem && notice('critical', problem.message),
       div('card', div('toolbar', span('clip', keyText(name))), h(DiffView, { name, before, after: value })),
     );
   }

@@ -7,8 +7,12 @@ import { useQuery } from '../state/query.js';
 
 /** @typedef {ReturnType<typeof import('./code-mirror.js').createEditor>} CodeEditor */
 
+/** A text area takes seconds to lay out a megabyte, so a longer text waits for CodeMirror. */
+const MAX_AREA_LENGTH = 100_000;
+
 /**
- * A text area that CodeMirror replaces once it has loaded. So the user can type at once, also over a slow connection.
+ * A text area that CodeMirror replaces once it has loaded. So the user can type at once, also over a slow connection,
+ * and can still edit if the library fails to load.
  * @param {{ text: string, format: Format, onChange: (text: string) => void }} props
  */
 export function TextInput(props) {
@@ -18,7 +22,8 @@ export function TextInput(props) {
   const latest = useRef(props);
   latest.current = props;
   const [editor, setEditor] = useState(/** @type {CodeEditor | null} */ (null));
-  const library = useQuery(() => import('./code-mirror.js'), []).data;
+  const { data: library, error } = useQuery(() => import('./code-mirror.js'), []);
+  const showsArea = !editor && (Boolean(error) || text.length <= MAX_AREA_LENGTH);
 
   useLayoutEffect(() => {
     area.current?.setSelectionRange(0, 0);
@@ -33,7 +38,7 @@ export function TextInput(props) {
       caret: area.current?.selectionStart ?? 0,
       onChange: (changed) => latest.current.onChange(changed),
     });
-    if (document.activeElement === area.current) {
+    if (!showsArea || document.activeElement === area.current) {
       created.focus();
     }
     setEditor(created);
@@ -45,12 +50,12 @@ export function TextInput(props) {
   return fragment(
     textarea({
       ref: area,
-      hidden: Boolean(editor),
+      hidden: !showsArea,
       'aria-label': t('Value'),
       // A text area would turn a carriage return into a line feed.
       readOnly: text.includes('\r'),
       spellcheck: false,
-      value: text,
+      value: showsArea ? text : undefined,
       onInput: (event) => onChange(event.currentTarget.value),
     }),
     div({ ref: host, class: 'code-editor', hidden: !library }),

@@ -1,5 +1,5 @@
 import { h } from 'preact';
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { textButton } from '../components/controls.js';
 import { div, input, option, select, span } from '../components/elements.js';
 import { icon } from '../components/icon.js';
@@ -17,7 +17,7 @@ import { TextInput } from './text-input.js';
 
 /** @import { Charset } from '../data/charsets.js' */
 /** @import { Draft } from './drafts.js' */
-/** @import { Format } from './formats.js' */
+/** @import { Format, Problem } from './formats.js' */
 
 const MAX_FILE_BYTES = 16 * 2 ** 20;
 const CHECK_DELAY_MILLIS = 300;
@@ -32,7 +32,7 @@ function useProblem(format, text) {
   const [problem, setProblem] = useState(/** @type {string | null} */ (null));
   useEffect(() => {
     let isCurrent = true;
-    const show = (/** @type {string | null} */ found) => isCurrent && setProblem(found);
+    const show = (/** @type {Problem | null} */ found) => isCurrent && setProblem(found?.message ?? null);
     // If the parser does not load, saving reports that.
     const timer = setTimeout(() => findProblem(format, text).then(show, () => show(null)), CHECK_DELAY_MILLIS);
     return () => {
@@ -62,7 +62,7 @@ export function ValueInput({ draft, format, onChange }) {
   const picker = useRef(/** @type {HTMLInputElement | null} */ (null));
   const { encoding, charset, text } = draft;
   const problem = useProblem(format, text);
-  const canIndent = useMemo(() => format === 'json' && isJsonDocument(text), [format, text]);
+  const canIndent = format === 'json' && !problem;
 
   function switchEncoding() {
     const content = toContent(requireBytes(draft), isText(draft));
@@ -81,7 +81,7 @@ export function ValueInput({ draft, format, onChange }) {
     if (!decoded && wanted !== 'UTF-8') {
       throw new Error(t('The value is not valid in {0}.', wanted));
     }
-    onChange(decoded ? textContent(decoded) : { charset: wanted, text: text.replace(/^\ufeff/, '') });
+    onChange(decoded ? textContent(decoded) : { charset: wanted, hasMark: false });
   }
 
   /** @param {HTMLInputElement} field */
@@ -113,7 +113,8 @@ export function ValueInput({ draft, format, onChange }) {
           (name) => start(() => switchCharset(/** @type {Charset} */ (name))),
         ),
       span('grow'),
-      canIndent && textButton(t('Indent'), () => onChange({ text: indentJson(text) }), { kind: 'quiet' }),
+      canIndent &&
+        textButton(t('Indent'), () => isJsonDocument(text) && onChange({ text: indentJson(text) }), { kind: 'quiet' }),
       textButton(isText(draft) ? t('As hex') : t('As text'), () => start(switchEncoding), { kind: 'quiet' }),
       textButton(t('Load a file'), () => picker.current?.click(), { kind: 'quiet' }),
       input({

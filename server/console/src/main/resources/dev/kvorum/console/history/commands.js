@@ -49,7 +49,9 @@ export function BackupCommand({ command }) {
   const url = data?.url ? shellWord(encodeUtf8(data.url)) : 'BACKUP_URL';
   return notice(
     'neutral',
-    t('A compaction has removed the earlier values. This command reads them from the backup:'),
+    data
+      ? t('A compaction has removed the earlier values. This command reads them from the backup:')
+      : t('A compaction has removed the earlier values. If the cluster has a backup, this command reads them:'),
     commandLine(command(`--backup-url ${url} ${data?.is_encrypted ? '--backup-key-file KEY_FILE ' : ''}`)),
   );
 }

@@ -78,7 +78,7 @@ export async function carryOut({ writes }) {
   openDialog(
     h(
       FormDialog,
-      { key: 'skips', title: t('Some keys were not written'), action: t('Close'), onSubmit: () => undefined },
+      { key: 'skips', title: t('Some keys were not written'), action: t('Close') },
       p('', summary),
       h(SkipList, { skips }),
     ),

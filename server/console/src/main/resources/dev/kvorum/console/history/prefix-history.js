@@ -30,14 +30,14 @@ export function PrefixHistory({ prefix, params }) {
   const atMillis = /^[1-9]\d{0,13}$/.test(params.at ?? '') ? Number(params.at) : undefined;
   const openedMillis = useMemo(Date.now, []);
 
-  /** @param {string} text of the time field, in the browser's zone */
-  const showTime = (text) => navigate(urlWith({ at: String(new Date(text).getTime() || '') }));
+  /** @param {string} text of the time field. It includes its whole second, because the list shows no milliseconds. */
+  const showTime = (text) => navigate(urlWith({ at: String(new Date(text).getTime() + 999 || '') }));
 
   return fragment(
     form(
       { class: 'row wrap', onSubmit: submitHandler((values) => showTime(values('time'))) },
       label(
-        'row muted',
+        'row wrap muted',
         t('Changes up to'),
         input({
           key: atMillis,

@@ -20,6 +20,7 @@ import { t } from '../language/language.js';
  * @property {(Write & { current: Bytes | null })[]} writes in the order in which to write them
  * @property {Skip[]} skips
  * @property {boolean} [hasLostLeases]
+ * @property {boolean} [hasLaterWrites]
  */
 
 /**
@@ -97,6 +98,7 @@ export async function planRevert(revert, mayWrite, signal) {
         ? t('It was written later, at revision {0}.', current.mod_revision)
         : t('It was deleted later.');
       plan.skips.push({ key, reason });
+      plan.hasLaterWrites = true;
     } else if (isLeaseLost && !revert.dropsLostLeases) {
       plan.skips.push({ key, reason: t('Its lease is gone.') });
     } else if (!mayWrite(key)) {

@@ -14,7 +14,7 @@ import { DiffView } from '../keys/diff-view.js';
 import { t } from '../language/language.js';
 import { useQuery } from '../state/query.js';
 import { pageUrl } from '../state/route.js';
-import { confirmUndo } from './revert-dialog.js';
+import { changedKeys, confirmUndo } from './revert-dialog.js';
 
 /** A revision within these limits shows its differences without a click. */
 const MAX_OPEN_KEYS = 3;
@@ -56,7 +56,7 @@ function keyRow(key, kind, revision) {
 /** @param {{ prefix: Bytes, changes: Api.RevisionChanges, compacted?: Api.Int64, mayUndo: boolean }} props */
 export function RevisionItem({ prefix, changes, compacted, mayUndo }) {
   const { revision, time, keys = [] } = changes;
-  const count = amount(changes.created) + amount(changes.updated) + amount(changes.deleted);
+  const count = changedKeys(changes);
   const isCompacted = amount(revision) <= amount(compacted);
   const [isOpen, setOpen] = useState(count <= MAX_OPEN_KEYS && amount(changes.value_bytes) <= MAX_OPEN_BYTES);
   return li(

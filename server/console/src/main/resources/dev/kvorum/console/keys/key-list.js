@@ -1,9 +1,10 @@
 import { h } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../client/gateway.js';
+import { MAX_BULK_KEYS } from '../client/reads.js';
 import { writeAtomically } from '../client/writes.js';
-import { textButton } from '../components/controls.js';
-import { ask, openDialog } from '../components/dialog.js';
+import { iconButton, textButton } from '../components/controls.js';
+import { FormDialog, openDialog } from '../components/dialog.js';
 import { a, div, input, label, li, p, span, ul } from '../components/elements.js';
 import { keyText } from '../components/names.js';
 import { cursorPager, useCursor } from '../components/paging.js';
@@ -20,9 +21,10 @@ import { navigate, pageUrl } from '../state/route.js';
 import { copyButtons, requireAtomic } from '../transfer/copy-dialog.js';
 import { ExportDialog } from '../transfer/export-dialog.js';
 import { ImportDialog } from '../transfer/import-dialog.js';
+import { useSource } from '../transfer/source.js';
 import { selectionUrl } from './address.js';
 
-/** @typedef {Map<Bytes, Api.Int64>} Selection the chosen keys, each with the revision that the list showed */
+/** @import { Source } from '../transfer/source.js' */
 
 const PAGE_SIZE = 50;
 const POLL_MILLIS = 4000;
@@ -38,7 +40,6 @@ async function loadPage(prefix, start) {
   const { times = [] } = await call('inspect/times', { revisions: matches.map((match) => match.mod_revision) });
   const rows = matches.map(({ key, mod_revision: revision, value_bytes: size }) => ({
     key: fromBase64(key),
-    revision,
     size,
     time: times.find(
       (time) => amount(time.first_revision) <= amount(revision) && amount(revision) <= amount(time.last_revision),
@@ -47,25 +48,26 @@ async function loadPage(prefix, start) {
   return { rows, next };
 }
 
-/**
- * @param {Selection} selection
- * @param {() => void} onDone
- */
-function confirmDelete(selection, onDone) {
-  const writes = [...selection].map(([key, revision]) => ({ key, revision, value: null }));
+/** @param {{ source: Source, onDone: () => void }} props */
+function DeleteDialog({ source, onDone }) {
+  const query = useSource(source, MAX_BULK_KEYS);
+  const writes = (query.data ?? []).map(([key, { revision }]) => ({ key, revision, value: null }));
   const count = plural(writes.length, '{0} key', '{0} keys');
-  const onSubmit = () => requireAtomic(writeAtomically(writes)).then(onDone);
-  ask(
+  return h(
+    FormDialog,
     {
       title: t('Delete {0}?', count),
       action: t('Delete {0}', count),
       destroys: true,
+      disabled: writes.length === 0,
       done: t('Deleted {0}', count),
-      onSubmit,
+      onSubmit: () => requireAtomic(writeAtomically(writes)).then(onDone),
     },
-    ul(
-      'callout',
-      writes.map(({ key }) => li('clip', keyText(key))),
+    whenLoaded(query, () =>
+      ul(
+        'callout',
+        writes.map(({ key }) => li('clip', keyText(key))),
+      ),
     ),
     p('muted', t('Until the next compaction, the history of the prefix can undo this.')),
   );
@@ -78,13 +80,13 @@ function confirmDelete(selection, onDone) {
 export function KeyList({ prefix }) {
   const { canEdit, isRoot, writable } = useAccess();
   const cursor = useCursor();
-  const [selection, setSelection] = useState(/** @type {Selection} */ (new Map()));
+  const [selection, setSelection] = useState(/** @type {Set<Bytes>} */ (new Set()));
   const query = useQuery(() => loadPage(prefix, cursor.start), [cursor.start], POLL_MILLIS);
   const rows = query.data?.rows ?? [];
-  const keys = selection.size > 0 ? [...selection.keys()] : undefined;
+  const keys = selection.size > 0 ? [...selection] : undefined;
   const mayWrite = isRoot || writable.length > 0;
   const mayDelete = keys ? keys.every((key) => canEdit(singleKey(key))) : canEdit(prefixRange(prefix));
-  const clear = () => setSelection(new Map());
+  const clear = () => setSelection(new Set());
 
   /**
    * @param {string} title
@@ -93,8 +95,8 @@ export function KeyList({ prefix }) {
   function selector(title, some) {
     const checked = some.length > 0 && some.every(({ key }) => selection.has(key));
     function onChange() {
-      const changed = new Map(selection);
-      some.forEach(({ key, revision }) => (checked ? changed.delete(key) : changed.set(key, revision)));
+      const changed = new Set(selection);
+      some.forEach(({ key }) => (checked ? changed.delete(key) : changed.add(key)));
       setSelection(changed);
     }
     return label('checkbox', input({ type: 'checkbox', 'aria-label': title, checked, onChange }));
@@ -110,19 +112,16 @@ export function KeyList({ prefix }) {
     'toolbar wrap',
     selector(t('Select all keys of this page'), rows),
     span('muted grow', keys ? t('{0} selected', formatCount(keys.length)) : t('All keys of the prefix')),
+    keys && iconButton('close', t('Clear the selection'), clear),
     rows.length > 0 && [
       mayWrite && copyButtons({ prefix, keys }, prefix, showCopies, mayDelete),
       textButton(t('Export'), () => openDialog(h(ExportDialog, { prefix, keys }))),
     ],
     keys
-      ? mayDelete && textButton(t('Delete'), () => confirmDelete(currentSelection(), clear))
+      ? mayDelete &&
+          textButton(t('Delete'), () => openDialog(h(DeleteDialog, { source: { prefix, keys }, onDone: clear })))
       : mayWrite && textButton(t('Import'), () => openDialog(h(ImportDialog, null))),
   );
-
-  /** A key on this page counts with the revision that the list shows now. */
-  function currentSelection() {
-    return new Map([...selection].map(([key, seen]) => [key, rows.find((row) => row.key === key)?.revision ?? seen]));
-  }
 
   return div(
     'card key-list',

@@ -10,8 +10,50 @@ const SEARCH_MILLIS = 1000;
 /** A search that has taken longer is not repeated by itself, because it reads all values of its prefix. */
 export const CHEAP_SEARCH_MILLIS = 200;
 
-/** How the values of both libraries begin. Other programs may leave `Op` out. */
-const RECORD_START = /^\s*\{\s*("Op"\s*:\s*\d+\s*,\s*)?$/;
+/** How both libraries begin a value, up to the address. Another value with an `Addr` is more likely a configuration. */
+const RECORD_START = /^\s*\{\s*"Op"\s*:\s*\d+\s*,\s*"Addr"\s*:\s*"([^"]*)/;
+
+/**
+ * The service of a key. Empty if the value is not the record of an instance.
+ * @param {Bytes} key
+ * @param {Bytes} start of the value
+ */
+function serviceOf(key, start) {
+  const address = RECORD_START.exec(start)?.[1];
+  if (address === undefined) {
+    return '';
+  }
+  // The ID is often the address, which can have slashes.
+  return key.slice(0, address && key.endsWith(`/${address}`) ? -address.length - 1 : Math.max(0, key.lastIndexOf('/')));
+}
+
+/**
+ * For clients, the service `a` also has the instances of `a/b`.
+ * @param {Map<Bytes, number>} counts
+ * @returns {[Bytes, number][]}
+ */
+function withNested(counts) {
+  const totals = new Map(counts);
+  for (const [name, count] of counts) {
+    for (const { index } of name.matchAll(/\//g)) {
+      const total = totals.get(name.slice(0, index));
+      if (total !== undefined) {
+        totals.set(name.slice(0, index), total + count);
+      }
+    }
+  }
+  return [...totals];
+}
+
+/**
+ * A reviver for `JSON.parse`, which would round a large number.
+ * @param {string} _
+ * @param {unknown} value
+ * @param {{ source?: string }} [context]
+ */
+function keepDigits(_, value, context) {
+  return typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER ? (context?.source ?? value) : value;
+}
 
 /**
  * The services under a prefix, each with its number of instances. A service whose instances have all left is found by
@@ -29,16 +71,16 @@ export async function findServices(prefix, start, signal) {
   let found = 0;
   do {
     const page = await call('inspect/search', { ...request, start: next });
-    for (const { key, excerpt, match_start: at = 0, is_deleted: isDeleted } of page.matches ?? []) {
-      const name = fromBase64(key).slice(0, Math.max(0, fromBase64(key).lastIndexOf('/')));
-      if (name && RECORD_START.test(fromBase64(excerpt).slice(0, at))) {
+    for (const { key, excerpt, is_deleted: isDeleted } of page.matches ?? []) {
+      const name = serviceOf(fromBase64(key), fromBase64(excerpt));
+      if (name) {
         counts.set(name, (counts.get(name) ?? 0) + (isDeleted ? 0 : 1));
       }
       found++;
     }
     next = page.next;
   } while (next && found < MAX_INSTANCES && performance.now() - began < SEARCH_MILLIS && !signal.aborted);
-  return { services: [...counts], next, millis: performance.now() - began };
+  return { services: withNested(counts), next, millis: performance.now() - began };
 }
 
 /**
@@ -48,7 +90,7 @@ export async function findServices(prefix, start, signal) {
  */
 export function parseInstance(value) {
   try {
-    const { Op: operation, Addr: address, Metadata: metadata } = JSON.parse(decodeUtf8(value) ?? '');
+    const { Op: operation, Addr: address, Metadata: metadata } = JSON.parse(decodeUtf8(value) ?? '', keepDigits);
     const asString = (/** @type {unknown} */ part) => (typeof part === 'string' ? part : JSON.stringify(part));
     const members = typeof metadata === 'object' && !Array.isArray(metadata) ? (metadata ?? {}) : { '': metadata };
     return typeof address === 'string'
