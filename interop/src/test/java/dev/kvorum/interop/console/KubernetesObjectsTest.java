@@ -6,15 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.client.Bytes;
 import dev.kvorum.client.Etcd;
-import dev.kvorum.client.Settings;
-import dev.kvorum.rig.Cluster;
-import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -39,15 +35,15 @@ class KubernetesObjectsTest {
           + "OnsicGFzc3dvcmQiOiJhSFZ1ZEdWeU1RPT0ifX0=";
 
   @TempDir static Path directory;
-  @AutoClose private static Cluster cluster;
-  @AutoClose private static Etcd etcd;
-  @AutoClose private static Browser browser;
+  @AutoClose private static ConsoleServer server;
+  private static Etcd etcd;
+  private static Browser browser;
 
   @BeforeAll
-  static void start() throws IOException {
-    browser = new Browser();
-    cluster = Cluster.start(directory, List.of(Program.underTest()), "--enable-ui", "--unsafe-no-fsync");
-    etcd = Etcd.connect(Settings.of(cluster.leader().clientUrl()).timeout(Chromium.TIMEOUT));
+  static void start() {
+    server = new ConsoleServer(directory, "--unsafe-no-fsync");
+    etcd = server.etcd;
+    browser = server.browser;
   }
 
   @AfterEach
@@ -230,8 +226,7 @@ class KubernetesObjectsTest {
   }
 
   private static void open(String query) {
-    browser.open(cluster.leader().clientUrl() + "/ui/#/keys?" + query);
-    browser.run("return new Promise((drawn) => requestAnimationFrame(() => setTimeout(drawn)))");
+    server.open("keys?" + query);
   }
 
   private static long put(String key, String value) {

@@ -127,7 +127,7 @@ final class SpanList {
 
   /// Applies [Span#widenedBy] to the spans after `revision`.
   SpanList widenedAfter(long revision, long stepMillis) {
-    SpanList result = upTo(revision);
+    SpanList result = revision < lastRevision() ? upTo(revision) : this;
     for (int i = result.size; i < size; i++) {
       result = result.plus(get(i).widenedBy(stepMillis));
     }

@@ -19,15 +19,12 @@ public final class TimeRecorder {
   private final MemberView local;
   private final Clock machineClock;
   private final ClusterClock clock;
-  private final TimesFile file;
+  private final TimesSaver saver;
   private final TimeKeeping keeping;
   private final TimeExchange exchange;
 
   private long revision;
   private boolean isConfirming;
-  /// The spans that were last given to the disk loop.
-  private SpanList saved;
-  private boolean isSaving;
   /// The first revision whose time the peers may know better; 0 for none.
   private long missingFrom;
   /// The spans up to this revision have been examined for `missingFrom`.
@@ -41,10 +38,8 @@ public final class TimeRecorder {
     this.local = local;
     this.machineClock = local.world().clock();
     this.clock = new ClusterClock(machineClock);
-    this.file =
-        new TimesFile(local.world().disk(), local.config().revisionTimesFile(), local.clusterId(), local.memberId());
-    this.saved = file.load();
-    this.keeping = new TimeKeeping(saved, clock.nowMillis());
+    this.saver = new TimesSaver(local);
+    this.keeping = new TimeKeeping(saver.saved(), clock.nowMillis());
     this.exchange = new TimeExchange(local, clock, keeping::spans);
   }
 
@@ -69,7 +64,7 @@ public final class TimeRecorder {
     if (newRevision != revision) {
       revision = newRevision;
       keeping.reached(newRevision, clock.nowMillis());
-      save();
+      saver.save(keeping.spans());
     }
   }
 
@@ -89,7 +84,7 @@ public final class TimeRecorder {
       ticksSinceAsking = 0;
       exchange.ask(missingFrom, this::heard);
     }
-    save();
+    saver.save(keeping.spans());
   }
 
   private void confirm() {
@@ -103,7 +98,7 @@ public final class TimeRecorder {
     long nowMillis = clock.nowMillis();
     long askedMillis = nowMillis - TimeUnit.NANOSECONDS.toMillis(machineClock.nanos() - askedNanos);
     keeping.confirmed(local.position().revision(), askedMillis, nowMillis);
-    save();
+    saver.save(keeping.spans());
   }
 
   private void noteMissingTimes() {
@@ -128,7 +123,7 @@ public final class TimeRecorder {
     }
     pauseTicks = Math.min(2 * pauseTicks, PAUSE_TICKS_MAX);
     missingFrom = missingFrom == 0 || pauseTicks == PAUSE_TICKS_MAX ? 0 : keeping.spans().firstImprecise(missingFrom);
-    save();
+    saver.save(keeping.spans());
   }
 
   private void adjustClock(List<TimeExchange.Answer> answers) {
@@ -138,20 +133,5 @@ public final class TimeRecorder {
       examinedRevision = 0;
     }
     keeping.doubt(clock.doubtMillis());
-  }
-
-  private void save() {
-    SpanList spans = keeping.spans();
-    if (spans != saved && !isSaving) {
-      saved = spans;
-      isSaving = true;
-      local.storage().diskLoop().execute(() -> write(spans));
-    }
-  }
-
-  /// On the disk loop.
-  private void write(SpanList spans) {
-    file.save(spans);
-    local.loop().executeLazily(() -> isSaving = false);
   }
 }

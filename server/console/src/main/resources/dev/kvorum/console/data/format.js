@@ -36,6 +36,11 @@ export function plural(value, one, many) {
   return t(amount(value) === 1 && language === 'en' ? one : many, formatCount(value));
 }
 
+/** @param {Amount} [value] */
+export function formatKeyCount(value) {
+  return plural(value, '{0} key', '{0} keys');
+}
+
 /**
  * @param {number} value
  * @param {number} base

@@ -7,7 +7,7 @@ import { keyText } from '../components/names.js';
 import { usePages } from '../components/paging.js';
 import { notice } from '../components/states.js';
 import { showToast } from '../components/toast.js';
-import { formatCount, plural } from '../data/format.js';
+import { formatCount, formatKeyCount } from '../data/format.js';
 import { DiffView } from '../keys/diff-view.js';
 import { t } from '../language/language.js';
 
@@ -70,7 +70,7 @@ export function SkipList({ skips }) {
  */
 export async function carryOut({ writes }) {
   const skips = await writeInBatches(writes);
-  const summary = t('Changed {0}', plural(writes.length - skips.length, '{0} key', '{0} keys'));
+  const summary = t('Changed {0}', formatKeyCount(writes.length - skips.length));
   if (skips.length === 0) {
     showToast(summary);
     return;

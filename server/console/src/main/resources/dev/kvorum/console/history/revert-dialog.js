@@ -9,7 +9,7 @@ import { checkbox } from '../components/form.js';
 import { prefixText } from '../components/names.js';
 import { notice, whenLoaded } from '../components/states.js';
 import { revisionTime } from '../components/time.js';
-import { amount, plural } from '../data/format.js';
+import { amount, formatKeyCount } from '../data/format.js';
 import { singleKey } from '../data/ranges.js';
 import { rich, t } from '../language/language.js';
 import { useAccess } from '../state/access.js';
@@ -52,7 +52,7 @@ export function RevertDialog({ title, subject, children, ...revert }) {
     FormDialog,
     {
       title,
-      action: count ? t('Revert {0}', plural(count, '{0} key', '{0} keys')) : t('Revert'),
+      action: count ? t('Revert {0}', formatKeyCount(count)) : t('Revert'),
       disabled: count === 0,
       onSubmit: () => plan && carryOut(plan),
     },
@@ -86,13 +86,7 @@ function OtherKeys({ changes }) {
     others > 0 &&
     notice(
       'warning',
-      p(
-        '',
-        t(
-          'This revision has also changed {0} outside the prefix, as a move does.',
-          plural(others, '{0} key', '{0} keys'),
-        ),
-      ),
+      p('', t('This revision has also changed {0} outside the prefix, as a move does.', formatKeyCount(others))),
       textButton(t('Undo the whole revision'), () => confirmUndo('', whole, false)),
     )
   );

@@ -9,7 +9,7 @@ import { cursorPager, useCursor } from '../components/paging.js';
 import { whenLoaded } from '../components/states.js';
 import { revisionTime } from '../components/time.js';
 import { fromBase64 } from '../data/bytes.js';
-import { amount, formatCount, plural } from '../data/format.js';
+import { amount, formatCount, formatKeyCount } from '../data/format.js';
 import { DiffView } from '../keys/diff-view.js';
 import { t } from '../language/language.js';
 import { useQuery } from '../state/query.js';
@@ -64,7 +64,7 @@ export function RevisionItem({ prefix, changes, compacted, mayUndo }) {
     div(
       'toolbar wrap',
       h3('', revisionTime(time)),
-      span('muted grow', t('Revision {0}', revision), count > 1 && ` · ${plural(count, '{0} key', '{0} keys')}`),
+      span('muted grow', t('Revision {0}', revision), count > 1 && ` · ${formatKeyCount(count)}`),
       mayUndo && [
         textButton(t('Undo'), () => confirmUndo(prefix, changes, false), { icon: 'undo' }),
         textButton(t('Undo all from here'), () => confirmUndo(prefix, changes, true), { kind: 'quiet' }),

@@ -8,7 +8,7 @@ import { checkbox, textField } from '../components/form.js';
 import { keyText } from '../components/names.js';
 import { notice, whenLoaded } from '../components/states.js';
 import { escapeKey, parseKey } from '../data/bytes.js';
-import { amount, plural } from '../data/format.js';
+import { amount, formatKeyCount } from '../data/format.js';
 import { prefixRange, singleKey, toInterval } from '../data/ranges.js';
 import { drafts, newDraft, setDraft } from '../editor/drafts.js';
 import { rich, t } from '../language/language.js';
@@ -89,8 +89,8 @@ export function DeletePrefixDialog({ prefix }) {
   const keys = !query.data
     ? t('the keys')
     : includesNew
-      ? t('{0} or more', plural(count, '{0} key', '{0} keys'))
-      : plural(count, '{0} key', '{0} keys');
+      ? t('{0} or more', formatKeyCount(count))
+      : formatKeyCount(count);
 
   async function onSubmit() {
     if (includesNew) {

@@ -1,30 +1,26 @@
 import { h } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../client/gateway.js';
-import { MAX_BULK_KEYS } from '../client/reads.js';
-import { writeAtomically } from '../client/writes.js';
 import { iconButton, textButton } from '../components/controls.js';
-import { FormDialog, openDialog } from '../components/dialog.js';
-import { a, div, input, label, li, p, span, ul } from '../components/elements.js';
+import { openDialog } from '../components/dialog.js';
+import { a, div, input, label, span } from '../components/elements.js';
 import { keyText } from '../components/names.js';
 import { cursorPager, useCursor } from '../components/paging.js';
 import { emptyState, whenLoaded } from '../components/states.js';
 import { dataTable } from '../components/table.js';
 import { revisionTime } from '../components/time.js';
 import { fromBase64, shortKey } from '../data/bytes.js';
-import { amount, formatBytes, formatCount, plural } from '../data/format.js';
+import { amount, formatBytes, formatCount } from '../data/format.js';
 import { prefixRange, singleKey } from '../data/ranges.js';
 import { t } from '../language/language.js';
 import { useAccess } from '../state/access.js';
 import { useQuery } from '../state/query.js';
 import { navigate, pageUrl } from '../state/route.js';
-import { copyButtons, requireAtomic } from '../transfer/copy-dialog.js';
+import { copyButtons } from '../transfer/copy-dialog.js';
+import { DeleteDialog } from '../transfer/delete-dialog.js';
 import { ExportDialog } from '../transfer/export-dialog.js';
 import { ImportDialog } from '../transfer/import-dialog.js';
-import { useSource } from '../transfer/source.js';
 import { selectionUrl } from './address.js';
-
-/** @import { Source } from '../transfer/source.js' */
 
 const PAGE_SIZE = 50;
 const POLL_MILLIS = 4000;
@@ -46,31 +42,6 @@ async function loadPage(prefix, start) {
     ),
   }));
   return { rows, next };
-}
-
-/** @param {{ source: Source, onDone: () => void }} props */
-function DeleteDialog({ source, onDone }) {
-  const query = useSource(source, MAX_BULK_KEYS);
-  const writes = (query.data ?? []).map(([key, { revision }]) => ({ key, revision, value: null }));
-  const count = plural(writes.length, '{0} key', '{0} keys');
-  return h(
-    FormDialog,
-    {
-      title: t('Delete {0}?', count),
-      action: t('Delete {0}', count),
-      destroys: true,
-      disabled: writes.length === 0,
-      done: t('Deleted {0}', count),
-      onSubmit: () => requireAtomic(writeAtomically(writes)).then(onDone),
-    },
-    whenLoaded(query, () =>
-      ul(
-        'callout',
-        writes.map(({ key }) => li('clip', keyText(key))),
-      ),
-    ),
-    p('muted', t('Until the next compaction, the history of the prefix can undo this.')),
-  );
 }
 
 /**

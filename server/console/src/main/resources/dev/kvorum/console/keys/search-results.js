@@ -5,7 +5,7 @@ import { keyText } from '../components/names.js';
 import { cursorPager, useCursor } from '../components/paging.js';
 import { emptyState, whenLoaded } from '../components/states.js';
 import { escapeKey, fromBase64, parseKey, printable, shortKey } from '../data/bytes.js';
-import { amount, formatCount, plural } from '../data/format.js';
+import { amount, formatCount, formatKeyCount, plural } from '../data/format.js';
 import { isSecretKey } from '../data/kubernetes.js';
 import { t } from '../language/language.js';
 import { useQuery } from '../state/query.js';
@@ -94,9 +94,9 @@ export function SearchResults({ params }) {
               '{0} in {1} of {2}',
               plural(matches.length, '{0} match', '{0} matches'),
               formatCount(searched),
-              plural(total, '{0} key', '{0} keys'),
+              formatKeyCount(total),
             )
-          : t('{0} in {1}', plural(matches.length, '{0} match', '{0} matches'), plural(total, '{0} key', '{0} keys')),
+          : t('{0} in {1}', plural(matches.length, '{0} match', '{0} matches'), formatKeyCount(total)),
       ),
       matches.length > 0
         ? ul(

@@ -6,7 +6,7 @@ import { FormDialog, openDialog } from '../components/dialog.js';
 import { code, li, p, ul } from '../components/elements.js';
 import { keyText } from '../components/names.js';
 import { fromBase64 } from '../data/bytes.js';
-import { amount, formatCount, formatId, plural } from '../data/format.js';
+import { amount, formatCount, formatId, formatKeyCount } from '../data/format.js';
 import { singleKey } from '../data/ranges.js';
 import { rich, t } from '../language/language.js';
 import { useAccess } from '../state/access.js';
@@ -41,7 +41,7 @@ function RevokeDialog({ seen }) {
   return h(
     FormDialog,
     {
-      title: t('Revoke the lease and delete {0}?', plural(count, '{0} key', '{0} keys')),
+      title: t('Revoke the lease and delete {0}?', formatKeyCount(count)),
       action: t('Revoke'),
       destroys: true,
       done: t('Revoked the lease'),

@@ -4,7 +4,7 @@ import { a, div, header, img, nav, p, span } from '../components/elements.js';
 import { icon } from '../components/icon.js';
 import { statusDot } from '../components/layout.js';
 import { nameText } from '../components/names.js';
-import { plural } from '../data/format.js';
+import { formatKeyCount } from '../data/format.js';
 import { drafts } from '../editor/drafts.js';
 import { t } from '../language/language.js';
 import { languageSwitch } from '../language/switch.js';
@@ -28,7 +28,7 @@ function confirmSignOut(signOut) {
   };
   ask(
     { title: t('Sign out?'), action: t('Sign out'), destroys: true, onSubmit },
-    p('', t('Your unsaved changes to {0} will be lost.', plural(count, '{0} key', '{0} keys'))),
+    p('', t('Your unsaved changes to {0} will be lost.', formatKeyCount(count))),
   );
 }
 

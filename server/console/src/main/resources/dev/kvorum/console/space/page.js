@@ -7,7 +7,7 @@ import { breadcrumbs, keyText } from '../components/names.js';
 import { emptyState, notice, whenLoaded } from '../components/states.js';
 import { dataTable } from '../components/table.js';
 import { fromBase64 } from '../data/bytes.js';
-import { amount, formatBytes, formatCount, formatPercent, plural } from '../data/format.js';
+import { amount, formatBytes, formatCount, formatKeyCount, formatPercent } from '../data/format.js';
 import { rich, t } from '../language/language.js';
 import { useAccess } from '../state/access.js';
 import { ownMember, useReport } from '../state/cluster.js';
@@ -44,7 +44,7 @@ export function SpacePage({ params }) {
       stat(
         prefix ? t('Live data in this prefix') : t('Live data'),
         total ? formatBytes(total.live_bytes) : '–',
-        total && t('In {0}', plural(total.keys, '{0} key', '{0} keys')),
+        total && t('In {0}', formatKeyCount(total.keys)),
       ),
       stat(
         prefix ? t('History in this prefix') : t('History'),

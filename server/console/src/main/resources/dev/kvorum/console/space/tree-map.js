@@ -2,7 +2,7 @@ import { hierarchy, treemap } from 'd3-hierarchy';
 import { a, bdi, div, span } from '../components/elements.js';
 import { useSize } from '../components/size.js';
 import { fromBase64, shortKey } from '../data/bytes.js';
-import { amount, formatBytes, formatPercent, plural } from '../data/format.js';
+import { amount, formatBytes, formatKeyCount, formatPercent } from '../data/format.js';
 import { t } from '../language/language.js';
 import { childUrl, weightOf } from './usage.js';
 
@@ -36,7 +36,7 @@ function tilesOf(level, measure, minWeight, restUrl) {
       };
     });
   const rest = {
-    name: tiles.length > 0 ? t('Others') : plural(level.total.keys, '{0} key', '{0} keys'),
+    name: tiles.length > 0 ? t('Others') : formatKeyCount(level.total.keys),
     weight: tiles.reduce((left, tile) => left - tile.weight, weightOf(level.total, measure)),
     history: tiles.reduce((left, tile) => left - tile.history, amount(level.total.history_bytes)),
     url: restUrl,
@@ -49,7 +49,7 @@ function tilesOf(level, measure, minWeight, restUrl) {
  * @param {Measure} measure
  */
 function drawTile({ data, children, x0, x1, y0, y1 }, measure) {
-  const size = measure === 'KEYS' ? plural(data.weight, '{0} key', '{0} keys') : formatBytes(data.weight);
+  const size = measure === 'KEYS' ? formatKeyCount(data.weight) : formatBytes(data.weight);
   const historyShare = measure === 'KEYS' ? 0 : data.history / data.weight;
   const hasLabel = x1 - x0 > 48 && y1 - y0 > 26;
   return a(

@@ -2,7 +2,7 @@ import { h } from 'preact';
 import { useState } from 'preact/hooks';
 import { ABSENT } from '../client/kv.js';
 import { MAX_BULK_KEYS, readEntries } from '../client/reads.js';
-import { isTooMuch, writeAtomically } from '../client/writes.js';
+import { writeAtomically } from '../client/writes.js';
 import { textButton } from '../components/controls.js';
 import { FormDialog, openDialog } from '../components/dialog.js';
 import { li, p, ul } from '../components/elements.js';
@@ -10,34 +10,16 @@ import { checkbox, textField } from '../components/form.js';
 import { keyText } from '../components/names.js';
 import { notice, whenLoaded } from '../components/states.js';
 import { escapeKey, parseKey, shortKey } from '../data/bytes.js';
-import { formatCount, plural } from '../data/format.js';
+import { formatCount, formatKeyCount } from '../data/format.js';
 import { singleKey } from '../data/ranges.js';
 import { t } from '../language/language.js';
 import { useAccess } from '../state/access.js';
+import { requireAtomic, tooMuchText } from './atomic.js';
 import { useSource } from './source.js';
 
 /** @import { Source } from './source.js' */
 
 const SHOWN_KEYS = 5;
-
-/**
- * Explains the refusal of a transaction that cannot be divided.
- * @param {Promise<boolean>} writing
- */
-export async function requireAtomic(writing) {
-  const isWritten = await writing.catch((/** @type {unknown} */ thrown) => {
-    throw isTooMuch(thrown) ? new Error(tooMuchText()) : thrown;
-  });
-  if (!isWritten) {
-    throw new Error(t('Another client has just changed one of the keys, so nothing was done.'));
-  }
-}
-
-function tooMuchText() {
-  return t(
-    'These keys do not fit into one transaction, so nothing was done. Choose fewer, or raise --max-txn-ops and --max-request-bytes.',
-  );
-}
 
 /**
  * Copies or moves keys in one transaction. The new keys keep the leases of the old ones.
@@ -89,7 +71,7 @@ export function CopyDialog({ source, from, moves, onDone }) {
     onDone(to);
   }
 
-  const count = plural(entries.length, '{0} key', '{0} keys');
+  const count = formatKeyCount(entries.length);
   const preview = () =>
     ul(
       'callout',
@@ -112,8 +94,7 @@ export function CopyDialog({ source, from, moves, onDone }) {
     }),
     whenLoaded(query, (loaded) => (loaded ? preview() : notice('warning', tooMuchText()))),
     p('muted small', t('One transaction writes all keys or none. The new keys keep the leases of the old ones.')),
-    existing.size > 0 &&
-      checkbox(t('Overwrite {0}', plural(existing.size, '{0} key', '{0} keys')), overwrites, setOverwrites),
+    existing.size > 0 && checkbox(t('Overwrite {0}', formatKeyCount(existing.size)), overwrites, setOverwrites),
   );
 }
 

@@ -7,7 +7,7 @@ import { code, fragment, p } from '../components/elements.js';
 import { checkbox } from '../components/form.js';
 import { notice, whenLoaded } from '../components/states.js';
 import { shellWord } from '../data/bytes.js';
-import { plural } from '../data/format.js';
+import { formatKeyCount } from '../data/format.js';
 import { rich, t } from '../language/language.js';
 import { formatExport } from './export-format.js';
 import { useSource } from './source.js';
@@ -28,7 +28,7 @@ export function ExportDialog(source) {
     FormDialog,
     {
       title: t('Export'),
-      action: t('Export {0}', plural(entries.length, '{0} key', '{0} keys')),
+      action: t('Export {0}', formatKeyCount(entries.length)),
       disabled: entries.length === 0,
       onSubmit: () => download(name, formatExport(entries.map(([key, { value }]) => [key, value]))),
     },
@@ -42,7 +42,7 @@ export function ExportDialog(source) {
     ),
     leased > 0 &&
       checkbox(
-        t('Include {0} with a lease. An import makes them permanent.', plural(leased, '{0} key', '{0} keys')),
+        t('Include {0} with a lease. An import makes them permanent.', formatKeyCount(leased)),
         withLeased,
         setWithLeased,
       ),

@@ -8,7 +8,7 @@ import { p } from '../components/elements.js';
 import { textField } from '../components/form.js';
 import { notice, skeleton } from '../components/states.js';
 import { parseKey, shortKey } from '../data/bytes.js';
-import { formatCount, plural } from '../data/format.js';
+import { formatCount, formatKeyCount } from '../data/format.js';
 import { singleKey } from '../data/ranges.js';
 import { PlanView, carryOut } from '../history/plan-view.js';
 import { t } from '../language/language.js';
@@ -60,7 +60,7 @@ export function ImportDialog() {
     FormDialog,
     {
       title: t('Import'),
-      action: t('Import {0}', plural(count, '{0} key', '{0} keys')),
+      action: t('Import {0}', formatKeyCount(count)),
       disabled: count === 0,
       onSubmit: () => plan && carryOut(plan),
     },
