@@ -50,7 +50,7 @@ export function PlanView({ plan: { writes, skips } }) {
 }
 
 /** @param {{ skips: Skip[] }} props */
-export function SkipList({ skips }) {
+function SkipList({ skips }) {
   const { page, pager } = usePages(Math.ceil(skips.length / PAGE_KEYS));
   return div(
     'card',

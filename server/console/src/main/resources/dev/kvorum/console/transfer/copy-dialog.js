@@ -26,7 +26,7 @@ const SHOWN_KEYS = 5;
  * @param {{ source: Source, from: Bytes, moves: boolean, onDone: (to: Bytes) => void }} props `from` begins each key,
  *   and is replaced
  */
-export function CopyDialog({ source, from, moves, onDone }) {
+function CopyDialog({ source, from, moves, onDone }) {
   const { canEdit } = useAccess();
   const query = useSource(source, MAX_BULK_KEYS);
   const [text, setText] = useState(escapeKey(from));
