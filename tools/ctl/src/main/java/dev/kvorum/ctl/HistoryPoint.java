@@ -60,11 +60,7 @@ sealed interface HistoryPoint {
       return null;
     }
     try {
-      long revision = GoText.number(call.text(flag), 0);
-      if (revision < 1) {
-        throw new ArgumentsException("--" + flag + " must be a revision of 1 or more");
-      }
-      return new Revision(revision);
+      return new Revision(UndoCommands.requireRevision(flag, GoText.number(call.text(flag), 0)));
     } catch (BadValueException notANumber) {
       Time time = new Time(flag, call.text(flag));
       time.millis(System.currentTimeMillis(), ZoneId.systemDefault()); // refuses bad text before any request

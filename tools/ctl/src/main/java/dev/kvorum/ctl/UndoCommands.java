@@ -91,10 +91,14 @@ final class UndoCommands {
 
   /// @return 0 if the flag is not given
   static long revision(Invocation call, String flag) throws ToolException {
-    if (call.flags().isGiven(flag) && call.number(flag) < 1) {
+    return call.flags().isGiven(flag) ? requireRevision(flag, call.number(flag)) : 0;
+  }
+
+  static long requireRevision(String flag, long number) throws ToolException {
+    if (number < 1) {
       throw new ArgumentsException("--" + flag + " must be a revision of 1 or more");
     }
-    return call.number(flag);
+    return number;
   }
 
   static Path temporaryDirectory(Terminal terminal) {

@@ -55,7 +55,7 @@ final class SearchPage {
       if (cursor.isLive()) {
         search(cursor, key);
       } else if (request.getIncludeDeleted()) {
-        searchDeleted(view, key);
+        searchDeleted(view, cursor, key);
       }
       budget.spend(key.length);
     }
@@ -71,8 +71,8 @@ final class SearchPage {
   }
 
   /// Leaves the key out if its last value is compacted, because nothing could be restored then.
-  private void searchDeleted(KvView view, byte[] key) throws CorruptionException {
-    List<KeyChange> last = KeyChange.list(view, Bytes.wrap(key), view.currentRevision(), 2);
+  private void searchDeleted(KvView view, KeyCursor cursor, byte[] key) throws CorruptionException {
+    List<KeyChange> last = cursor.changes(0, view.currentRevision(), 2);
     if (last.size() < 2 || last.getLast().isDeletion()) {
       return;
     }

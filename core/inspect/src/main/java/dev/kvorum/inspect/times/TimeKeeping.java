@@ -44,6 +44,11 @@ final class TimeKeeping {
     return earliest <= nowMillis ? earliest : 0;
   }
 
+  /// The newest revision that the member has reached.
+  long revision() {
+    return revision;
+  }
+
   SpanList spans() {
     return recorded.spans();
   }

@@ -23,7 +23,6 @@ public final class TimeRecorder {
   private final TimeKeeping keeping;
   private final TimeExchange exchange;
 
-  private long revision;
   private boolean isConfirming;
   /// The first revision whose time the peers may know better; 0 for none.
   private long missingFrom;
@@ -61,8 +60,7 @@ public final class TimeRecorder {
 
   /// An entry was applied, and the keys are now at `newRevision`.
   public void reached(long newRevision) {
-    if (newRevision != revision) {
-      revision = newRevision;
+    if (newRevision != keeping.revision()) {
       keeping.reached(newRevision, clock.nowMillis());
       saver.save(keeping.spans());
     }

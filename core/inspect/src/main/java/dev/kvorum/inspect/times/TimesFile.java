@@ -25,7 +25,7 @@ final class TimesFile {
 
   private static final int CONTENT_BYTES = 3 * Long.BYTES;
   private static final int RECORD_BYTES = CONTENT_BYTES + Integer.BYTES;
-  static final int BYTES_MAX = (1 + SpanList.SIZE_MAX) * RECORD_BYTES;
+  private static final int BYTES_MAX = (1 + SpanList.SIZE_MAX) * RECORD_BYTES;
 
   private final Disk disk;
   private final Path path;

@@ -30,24 +30,6 @@ export function toEntry(kv) {
 }
 
 /**
- * Writes only if the key is still at `revision`, and returns whether it was. The key keeps its lease.
- * @param {Bytes} key
- * @param {Bytes | null} value null deletes the key
- * @param {Api.Int64} revision
- */
-export async function writeIfUnchanged(key, value, revision) {
-  const operation =
-    value === null
-      ? { request_delete_range: { key: btoa(key) } }
-      : { request_put: { key: btoa(key), value: btoa(value), ignore_lease: revision !== ABSENT } };
-  const { succeeded = false } = await call('kv/txn', {
-    compare: [{ key: btoa(key), target: 'MOD', result: 'EQUAL', mod_revision: revision }],
-    success: [operation],
-  });
-  return succeeded;
-}
-
-/**
  * Deletes the keys only if none was created after `revision`, and returns whether it has deleted them.
  * @param {Api.Interval} interval
  * @param {Api.Int64} revision

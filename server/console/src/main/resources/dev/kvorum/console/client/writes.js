@@ -9,6 +9,7 @@ import { ABSENT, readEntry } from './kv.js';
  * @property {Api.Int64} revision `ABSENT` if the key must not exist
  * @property {Bytes | null} value null deletes the key
  * @property {Api.Int64} [lease]
+ * @property {boolean} [keepsLease] whether the key keeps the lease that it has
  */
 
 /** @typedef {{ key: Bytes, reason: string }} Skip */
@@ -40,13 +41,23 @@ export async function writeAtomically(writes, unchanged = []) {
       result: 'EQUAL',
       mod_revision: revision,
     })),
-    success: writes.map(({ key, value, lease }) =>
+    success: writes.map(({ key, value, lease, keepsLease }) =>
       value === null
         ? { request_delete_range: { key: btoa(key) } }
-        : { request_put: { key: btoa(key), value: btoa(value), lease } },
+        : { request_put: { key: btoa(key), value: btoa(value), lease, ignore_lease: keepsLease } },
     ),
   });
   return succeeded;
+}
+
+/**
+ * Writes only if the key is still at `revision`, and returns whether it was. The key keeps its lease.
+ * @param {Bytes} key
+ * @param {Bytes | null} value null deletes the key
+ * @param {Api.Int64} revision
+ */
+export function writeIfUnchanged(key, value, revision) {
+  return writeAtomically([{ key, value, revision, keepsLease: revision !== ABSENT }]);
 }
 
 /**

@@ -1,7 +1,7 @@
 import { h } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { ABSENT, readEntry, writeIfUnchanged } from '../client/kv.js';
-import { createWithTtl } from '../client/writes.js';
+import { ABSENT, readEntry } from '../client/kv.js';
+import { createWithTtl, writeIfUnchanged } from '../client/writes.js';
 import { textButton } from '../components/controls.js';
 import { ask, closeDialog, currentDialog } from '../components/dialog.js';
 import { button, div, form, p, span, strong } from '../components/elements.js';

@@ -1,5 +1,6 @@
 import { call } from '../client/gateway.js';
 import { commandLine } from '../components/clipboard.js';
+import { fragment } from '../components/elements.js';
 import { notice, skeleton } from '../components/states.js';
 import { encodeUtf8, shellWord } from '../data/bytes.js';
 import { t } from '../language/language.js';
@@ -53,5 +54,13 @@ export function BackupCommand({ command }) {
       ? t('A compaction has removed the earlier values. This command reads them from the backup:')
       : t('A compaction has removed the earlier values. If the cluster has a backup, this command reads them:'),
     commandLine(command(`--backup-url ${url} ${data?.is_encrypted ? '--backup-key-file KEY_FILE ' : ''}`)),
+  );
+}
+
+/** @param {string} command does what is too large for the console */
+export function tooManyKeys(command) {
+  return fragment(
+    notice('warning', t('This affects too many keys for the console. Use this command:')),
+    commandLine(command),
   );
 }

@@ -1,10 +1,9 @@
 import { h } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../client/gateway.js';
-import { commandLine } from '../components/clipboard.js';
 import { textButton } from '../components/controls.js';
 import { FormDialog, openDialog } from '../components/dialog.js';
-import { fragment, p } from '../components/elements.js';
+import { p } from '../components/elements.js';
 import { checkbox } from '../components/form.js';
 import { prefixText } from '../components/names.js';
 import { notice, whenLoaded } from '../components/states.js';
@@ -14,7 +13,7 @@ import { singleKey } from '../data/ranges.js';
 import { rich, t } from '../language/language.js';
 import { useAccess } from '../state/access.js';
 import { useQuery } from '../state/query.js';
-import { BackupCommand, revertCommand } from './commands.js';
+import { BackupCommand, revertCommand, tooManyKeys } from './commands.js';
 import { PlanView, carryOut } from './plan-view.js';
 import { planRevert } from './revert-plan.js';
 
@@ -38,10 +37,7 @@ export function RevertDialog({ title, subject, children, ...revert }) {
   /** @param {Plan | null} loaded */
   function content(loaded) {
     if (!loaded) {
-      return fragment(
-        notice('warning', t('This affects too many keys for the console. Use this command:')),
-        commandLine(revertCommand(revert)),
-      );
+      return tooManyKeys(revertCommand(revert));
     }
     return loaded.writes.length + loaded.skips.length === 0
       ? notice('neutral', t('There is nothing to undo. The keys already have these values.'))

@@ -1,9 +1,9 @@
 import { h } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../client/gateway.js';
+import { changeBadge } from '../components/change-badge.js';
 import { textButton } from '../components/controls.js';
 import { a, div, h3, li, span } from '../components/elements.js';
-import { badge } from '../components/layout.js';
 import { keyText } from '../components/names.js';
 import { cursorPager, useCursor } from '../components/paging.js';
 import { whenLoaded } from '../components/states.js';
@@ -16,16 +16,12 @@ import { useQuery } from '../state/query.js';
 import { pageUrl } from '../state/route.js';
 import { changedKeys, confirmUndo } from './revert-dialog.js';
 
+/** @import { ChangeKind } from '../components/change-badge.js' */
+
 /** A revision within these limits shows its differences without a click. */
 const MAX_OPEN_KEYS = 3;
 const MAX_OPEN_BYTES = 64 * 1024;
 const PAGE_KEYS = 10;
-
-const KINDS = {
-  CREATED: () => badge('good', t('Created')),
-  UPDATED: () => badge('accent', t('Updated')),
-  DELETED: () => badge('critical', t('Deleted')),
-};
 
 /** The last load of each lane. A page loads only four differences at a time, because the member's queue is short. */
 const lanes = Array.from({ length: 4 }, () => /** @type {Promise<unknown>} */ (Promise.resolve()));
@@ -42,13 +38,13 @@ function inNextLane(load) {
 
 /**
  * @param {Bytes} key
- * @param {keyof typeof KINDS} kind
+ * @param {ChangeKind} kind
  * @param {Api.Int64} revision
  */
 function keyRow(key, kind, revision) {
   return div(
     'changed-key row',
-    KINDS[kind](),
+    changeBadge(kind),
     a({ class: 'clip', href: pageUrl('keys', { key, tab: 'history', rev: revision }) }, keyText(key)),
   );
 }

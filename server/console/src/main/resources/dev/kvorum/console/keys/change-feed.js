@@ -4,7 +4,9 @@ import { fromBase64 } from '../data/bytes.js';
 import { amount } from '../data/format.js';
 import { t } from '../language/language.js';
 
-/** @typedef {{ key: Bytes, kind: 'created' | 'updated' | 'deleted', revision: Api.Int64, millis: number }} Change */
+/** @import { ChangeKind } from '../components/change-badge.js' */
+
+/** @typedef {{ key: Bytes, kind: ChangeKind, revision: Api.Int64, millis: number }} Change */
 
 /**
  * @typedef {object} Feed
@@ -30,7 +32,7 @@ const MAX_CATCH_UP_REVISIONS = 10_000;
  * @returns {Change}
  */
 function toChange({ type, kv }) {
-  const kind = type === 'DELETE' ? 'deleted' : kv.version === '1' ? 'created' : 'updated';
+  const kind = type === 'DELETE' ? 'DELETED' : kv.version === '1' ? 'CREATED' : 'UPDATED';
   return { key: fromBase64(kv.key), kind, revision: kv.mod_revision, millis: Date.now() };
 }
 

@@ -1,7 +1,8 @@
 import { h } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../client/gateway.js';
-import { ABSENT, deleteIfNoneCreated, readEntry, writeIfUnchanged } from '../client/kv.js';
+import { ABSENT, deleteIfNoneCreated, readEntry } from '../client/kv.js';
+import { writeIfUnchanged } from '../client/writes.js';
 import { FormDialog, ask } from '../components/dialog.js';
 import { div, fragment, p } from '../components/elements.js';
 import { checkbox, textField } from '../components/form.js';

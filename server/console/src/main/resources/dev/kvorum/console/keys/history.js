@@ -2,6 +2,7 @@ import { h } from 'preact';
 import { useRef } from 'preact/hooks';
 import { call } from '../client/gateway.js';
 import { readEntry } from '../client/kv.js';
+import { changeBadge } from '../components/change-badge.js';
 import { choiceLinks, chosen, textButton } from '../components/controls.js';
 import { a, div, fragment, h3, li, nav, p, span, ul } from '../components/elements.js';
 import { badge } from '../components/layout.js';
@@ -36,7 +37,7 @@ export function KeyHistory({ revision, ...props }) {
   /** @param {Api.Version} version */
   function item(version) {
     const note = version.is_deletion
-      ? badge('critical', t('Deleted'))
+      ? changeBadge('DELETED')
       : version.revision === props.current?.revision
         ? badge('good', t('Current'))
         : span('muted small', formatBytes(version.value_bytes));

@@ -1,7 +1,8 @@
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import { changeBadge } from '../components/change-badge.js';
 import { textButton } from '../components/controls.js';
 import { a, span } from '../components/elements.js';
-import { badge, card, statusDot } from '../components/layout.js';
+import { card, statusDot } from '../components/layout.js';
 import { keyLink } from '../components/names.js';
 import { emptyState, notice } from '../components/states.js';
 import { dataTable } from '../components/table.js';
@@ -12,13 +13,10 @@ import { pageUrl } from '../state/route.js';
 import { Store, useStore } from '../state/store.js';
 import { followChanges } from './change-feed.js';
 
-/** @import { Change, Feed } from './change-feed.js' */
+/** @import { Feed } from './change-feed.js' */
 
-/** @type {Record<Feed['state'] | Change['kind'], [Tone, string]>} */
+/** @type {Record<Feed['state'], [Tone, string]>} */
 const LOOKS = {
-  created: ['good', t('Created')],
-  updated: ['accent', t('Updated')],
-  deleted: ['critical', t('Deleted')],
   connecting: ['neutral', t('Connecting')],
   live: ['good', t('Live')],
   sampling: ['warning', t('Sampling')],
@@ -53,7 +51,7 @@ export function LiveChanges({ ranges }) {
           changes,
           [
             { title: t('Received'), cell: (change) => span('muted', formatTime(change.millis)) },
-            { title: t('Change'), cell: (change) => badge(...LOOKS[change.kind]) },
+            { title: t('Change'), cell: (change) => changeBadge(change.kind) },
             { title: t('Key'), kind: 'wide', cell: (change) => keyLink(change.key) },
             {
               title: t('Revision'),

@@ -1,6 +1,6 @@
 import { call } from '../client/gateway.js';
+import { changeBadge } from '../components/change-badge.js';
 import { a, div, fragment, li, mark, p, span, ul } from '../components/elements.js';
-import { badge } from '../components/layout.js';
 import { keyText } from '../components/names.js';
 import { cursorPager, useCursor } from '../components/paging.js';
 import { emptyState, whenLoaded } from '../components/states.js';
@@ -75,7 +75,7 @@ function result(match, params) {
     '',
     a(
       { href: selectionUrl({ key, tab: match.is_deleted ? 'history' : '' }), 'aria-current': key === params.key },
-      match.is_deleted && [badge('critical', t('Deleted')), ' '],
+      match.is_deleted && [changeBadge('DELETED'), ' '],
       params.values ? [keyText(key), div('muted', excerpt)] : highlighted(key, match),
     ),
   );

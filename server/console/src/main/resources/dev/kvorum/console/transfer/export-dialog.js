@@ -1,13 +1,13 @@
 import { h } from 'preact';
 import { useState } from 'preact/hooks';
-import { commandLine } from '../components/clipboard.js';
 import { FormDialog } from '../components/dialog.js';
 import { download } from '../components/download.js';
-import { code, fragment, p } from '../components/elements.js';
+import { code, p } from '../components/elements.js';
 import { checkbox } from '../components/form.js';
-import { notice, whenLoaded } from '../components/states.js';
+import { whenLoaded } from '../components/states.js';
 import { shellWord } from '../data/bytes.js';
 import { formatKeyCount } from '../data/format.js';
+import { tooManyKeys } from '../history/commands.js';
 import { rich, t } from '../language/language.js';
 import { formatExport } from './export-format.js';
 import { useSource } from './source.js';
@@ -35,10 +35,7 @@ export function ExportDialog(source) {
     whenLoaded(query, (loaded) =>
       loaded
         ? p('', rich('The file has the format of {0}, without history and leases.', code('', 'etcdctl export')))
-        : fragment(
-            notice('warning', t('This affects too many keys for the console. Use this command:')),
-            commandLine(`etcdctl export -- ${shellWord(source.prefix)}`),
-          ),
+        : tooManyKeys(`etcdctl export -- ${shellWord(source.prefix)}`),
     ),
     leased > 0 &&
       checkbox(
